@@ -326,6 +326,23 @@ func TestEditOfStoppedTurn(t *testing.T) {
 	}
 }
 
+// A follower gets an edited message of a stopped turn once, before and after the turn's removal.
+func TestFollowerOfEditedStoppedTurn(t *testing.T) {
+	t.Parallel()
+	s := new(newSites(t))
+	s.overtaken()
+	s.edit(shop, s.idsOf(shop, "<q2>")[0], object{"content": "<e1>"})
+	for _, stage := range []string{"before", "after"} {
+		for _, path := range []string{s.path("/changes"), "changes"} {
+			changes := unescaped(s.do(shop, "GET", path, nil).Body.String())
+			if strings.Count(changes, "<q2>") != 1 || strings.Count(changes, "<e1>") != 1 {
+				t.Errorf("%s the sync, %s has %s, want the message and its edit once", stage, path, changes)
+			}
+		}
+		s.sync()
+	}
+}
+
 // A clearing takes a message of a stopped turn that it had seen, although a site has edited that message meanwhile.
 func TestClearingTakesEditedStoppedTurn(t *testing.T) {
 	t.Parallel()

@@ -27,6 +27,9 @@ func NewRepeats(r session.Reader, waiting func(sessionID string) ([]vclock.Dot, 
 // Mark turns c, the change of op, into one of type [ChangeRepeat] if the follower has another op of the same write.
 // given reports whether the follower has the named op.
 func (p *Repeats) Mark(c *session.Change, op *session.Op, given func(vclock.Dot) bool) error {
+	if put, _ := op.Body.(session.Put); c.Type == "message" && op.Imported && op.Key == "" && session.IsOfEndpoint(put.ID) {
+		return p.markSecondPut(c, op, given)
+	}
 	if _, erases := op.Body.(session.Erase); !erases && (op.Key == "" || c.Type == "erased") {
 		return nil
 	}
@@ -36,12 +39,28 @@ func (p *Repeats) Mark(c *session.Change, op *session.Op, given func(vclock.Dot)
 	}
 	i := slices.IndexFunc(others, func(o session.Op) bool { return o.Dot != op.Dot && given(o.Dot) && session.IsRepeat(op, &o) })
 	if i >= 0 {
-		*c = session.Change{
-			Type: ChangeRepeat, Session: c.Session, Dot: c.Dot, Version: c.Version, At: c.At, Origin: c.Origin,
-			Repeats: others[i].Dot.String(),
-		}
+		*c = repeatOf(c, others[i].Dot)
 	}
 	return nil
+}
+
+// markSecondPut is [Repeats.Mark] for the put that an editor writes; see build/stopped.go. That put is news only if the first one is removed.
+func (p *Repeats) markSecondPut(c *session.Change, op *session.Op, given func(vclock.Dot) bool) error {
+	m, err := session.HeadAt(p.r, op.Space, op.Session)
+	if err != nil || m == nil || !m.PutAgain {
+		return err
+	}
+	at, live, err := session.LocateMessage(p.r, op.Space, op.Session, m, session.MessageID(op))
+	if live && at.Puts[0] != op.Dot && given(at.Puts[0]) {
+		*c = repeatOf(c, at.Puts[0])
+	}
+	return err
+}
+
+func repeatOf(c *session.Change, first vclock.Dot) session.Change {
+	return session.Change{
+		Type: ChangeRepeat, Session: c.Session, Dot: c.Dot, Version: c.Version, At: c.At, Origin: c.Origin, Repeats: first.String(),
+	}
 }
 
 // candidates returns stored ops among which are all that repeat op.
