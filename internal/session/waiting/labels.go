@@ -40,17 +40,20 @@ func (r Reason) Patch() session.PatchLabels {
 // Removal returns the change that removes the label of the reason.
 func (r Reason) Removal() session.PatchLabels { return session.PatchLabels{Remove: []string{r.key()}} }
 
-// since returns when a session got the label, which it must have. Of concurrent writes the earliest counts.
-func (r Reason) since(m *session.Head) time.Time {
-	return slices.MinFunc(r.writes(m), conflict.Rank.Compare).Stamp.Time()
+// Writes returns the changes of labels by which a session has the label of the reason.
+func (r Reason) Writes(m *session.Head) []session.LabelValue {
+	return slices.DeleteFunc(slices.Clone(m.Relabels), func(v session.LabelValue) bool { return v.Key != r.key() || v.Value != yes })
 }
 
-// writes returns the ops by which a session has the label.
-func (r Reason) writes(m *session.Head) (writes []conflict.Rank) {
-	for _, v := range m.Relabels {
-		if v.Key == r.key() && v.Value == yes {
-			writes = append(writes, conflict.Rank{Stamp: v.Stamp, Dot: v.Dot})
-		}
+// since returns when a session got the label, which it must have. Of concurrent writes the earliest counts.
+func (r Reason) since(m *session.Head) time.Time {
+	return slices.MinFunc(r.ranks(m), conflict.Rank.Compare).Stamp.Time()
+}
+
+// ranks returns the ops by which a session has the label, also those that opened it.
+func (r Reason) ranks(m *session.Head) (writes []conflict.Rank) {
+	for _, v := range r.Writes(m) {
+		writes = append(writes, conflict.Rank{Stamp: v.Stamp, Dot: v.Dot})
 	}
 	for i := range m.Opens {
 		if o := &m.Opens[i]; r.In(o.Labels) && !slices.Contains(o.Replaced, r.key()) {

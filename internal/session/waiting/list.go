@@ -196,7 +196,7 @@ func openApprovals(src *session.Source) (open []approvals.Approval, settled bool
 	if err != nil {
 		return nil, false, err
 	}
-	for _, write := range Approval.writes(src.Head) {
+	for _, write := range Approval.ranks(src.Head) {
 		if !rec.Wrote(write.Dot) && !cleared.Reset.Covers(write.Dot) {
 			return nil, false, nil
 		}
