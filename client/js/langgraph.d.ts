@@ -1,7 +1,7 @@
 import type { BaseMessage } from "@langchain/core/messages";
 import type { RunnableConfig } from "@langchain/core/runnables";
 import { BaseCheckpointSaver, BaseStore } from "@langchain/langgraph-checkpoint";
-import type { IndexConfig, Operation, OperationResults } from "@langchain/langgraph-checkpoint";
+import type { IndexConfig, Item, Operation, OperationResults } from "@langchain/langgraph-checkpoint";
 import type { ChannelVersions, Checkpoint, CheckpointListOptions, CheckpointMetadata, CheckpointTuple, PendingWrite,
   SerializerProtocol } from "@langchain/langgraph-checkpoint";
 import type { Client, Opening } from "./causeway.js";
@@ -122,6 +122,10 @@ export interface StoreOptions {
 export declare class CausewayStore extends BaseStore {
   constructor(client: Client, options?: StoreOptions);
   batch<Ops extends Operation[]>(ops: Ops): Promise<OperationResults<Ops>>;
+  /** The item that `get` returns, and then the other values that sites gave the key while they were apart. */
+  getAll(namespace: string[], key: string): Promise<Item[]>;
+  /** Puts a value in place of the items that `getAll` has returned. Values that have arrived since then stay. */
+  resolve(namespace: string[], key: string, value: Record<string, any>, seen: Item[]): Promise<void>;
   /** Gives the namespaces under a prefix this store's format, labels and vectors. Counts the items written. */
   migrate(prefix?: string[]): Promise<number>;
 }

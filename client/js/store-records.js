@@ -1,8 +1,9 @@
 // How the items of a LangGraph store lie in a session. _store_records.py of the Python client does the same, and
-// _store_records.py of the Python client describes the format. It is no part of what the package offers.
+// describes the format. It is no part of what the package offers.
 
 import { isDeepStrictEqual } from "node:util";
 import { hashed } from "./names.js";
+import { joined, replacedBy, withRivals } from "./store-rivals.js";
 
 export const PREFIX = "lgs:"; // of the names of sessions
 export const EARLIER_KIND = "langgraph-store"; // the label "kind" of a session that may lack labels for its prefixes; releases up to 0.7.0 gave it
@@ -19,6 +20,9 @@ const LABELLED = 8; // parts of the longest prefix that gets a label
  * @property {string[] | false} [index]
  * @property {{ model: string, dims: number, fields: string[], vectors: string[] }} [embedding]
  * @property {string} [expires_at]
+ * @property {string} [id]
+ * @property {string[]} [replaces]
+ * @property {ItemRecord[]} [rivals]
  *
  * @typedef {"message" | "leaf"} Form Where a write puts a record.
  *
@@ -55,14 +59,26 @@ export const labelsOf = (namespace) => [["kind", KIND],
 export const alive = ({ value, expires_at }, now) => value !== null && (!expires_at || Date.parse(expires_at) > now);
 
 /**
- * Dates a new record so that it follows the stored one, whatever the clock says. Gives nothing if nothing is to be written.
- * @type {(record: ItemRecord, before: ItemRecord | undefined, now: number) => ItemRecord | undefined}
+ * The item and its rivals that have not expired, each value once.
+ * @type {(record: ItemRecord, now: number) => ItemRecord[]}
  */
-export function successor(record, before, now) {
-  if (record.value === null && !before?.value) return undefined;
+export const allValues = (record, now) => withRivals(record, [record, ...record.rivals ?? []].filter((one) => alive(one, now))).rivals ?? [];
+
+/**
+ * Dates a new record so that it follows the stored one, whatever the clock says. Gives nothing if nothing is to be written.
+ * A put keeps the rivals, and a delete removes them. With `seen`, the record replaces exactly those values.
+ * @type {(record: ItemRecord, before: ItemRecord | undefined, now: number, seen?: unknown[]) => ItemRecord | undefined}
+ */
+export function successor(record, before, now, seen) {
+  if (record.value === null && !before?.value && !before?.rivals) return undefined;
   if (!before) return record;
+  const unseen = seen
+    ? allValues(before, now).filter((one) => !seen.some((value) => isDeepStrictEqual(value, one.value)))
+    : (before.rivals ?? []).filter((one) => alive(one, now));
+  const rivals = record.value === null ? [] : unseen;
   const later = new Date(Math.max(now, Date.parse(before.updated_at) + 1)).toISOString();
-  return { ...record, created_at: alive(before, now) ? before.created_at : later, updated_at: later };
+  const created = alive(before, now) ? before.created_at : later;
+  return withRivals({ ...record, created_at: created, updated_at: later, replaces: replacedBy(before, rivals) }, rivals);
 }
 
 /**
@@ -84,8 +100,8 @@ const deleted = ({ key, created_at, updated_at }) => ({ key, value: null, create
 const idOf = (key, number) => `k-${hash(key)}-${number}`;
 
 /** @type {(name: string, leaf: any[]) => ItemRecord} */
-const ofLeaf = (name, [value, created_at, updated, long]) =>
-  ({ key: long ? JSON.parse(long) : name, value, created_at, updated_at: new Date(updated).toISOString() });
+const ofLeaf = (name, [value, created_at, updated, long, rivals = []]) =>
+  withRivals({ key: long ? JSON.parse(long) : name, value, created_at, updated_at: new Date(updated).toISOString() }, rivals);
 
 /**
  * The item of a message that has a copy. A store without the role changes only the leaf, so the leaf decides.
@@ -109,7 +125,7 @@ export class Contents {
   #leaves = new Map();
   /** @type {Map<string, [string, string][]>} by key: where its leaves are */
   #places = new Map();
-  /** @type {ItemRecord[]} leaves that were written as the copy of a message */
+  /** @type {string[]} keys whose leaf was written as the copy of a message */
   #copies = [];
   /** @type {Map<string, ItemRecord[]>} by key: leaves that lost against a concurrent write */
   #displaced = new Map();
@@ -126,13 +142,15 @@ export class Contents {
         const record = ofLeaf(name, leaf);
         this.#leaves.set(record.key, record);
         this.#places.set(record.key, [...this.#places.get(record.key) ?? [], [part, name]]);
-        if (leaf[2].endsWith("Z")) this.#copies.push(record);
+        if (leaf[2].endsWith("Z")) this.#copies.push(record.key);
       }
     }
     for (const { kind, path, others } of conflicts) {
       if (kind !== "context" || !path.startsWith("/items/")) continue;
       const key = path.slice("/items/".length).replaceAll("~1", "/").replaceAll("~0", "~");
-      this.#displaced.set(key, others.flatMap(({ value }) => (value ? ofLeaf(key, value) : [])));
+      const displaced = others.flatMap(({ value }) => (value ? ofLeaf(key, value) : [])), leaf = this.#leaves.get(key);
+      this.#displaced.set(key, displaced);
+      if (leaf) this.#leaves.set(key, joined(leaf, [...displaced, leaf]));
     }
     this.records = new Map(this.#leaves);
   }
@@ -141,7 +159,8 @@ export class Contents {
   add({ id, role, content, redacted = false }) {
     this.#redacted.set(id, redacted);
     if (redacted) {
-      const copy = this.#copies.find((one) => this.records.get(one.key) === one && !this.copied.has(one.key) && idOf(one.key, 0) === id);
+      const copy = this.#copies.flatMap((key) => this.#leaves.get(key) ?? [])
+        .find((one) => this.records.get(one.key) === one && !this.copied.has(one.key) && idOf(one.key, 0) === id);
       if (copy) this.records.set(copy.key, deleted(copy));
     } else if (role === ROLE) {
       // A new message is empty until its first edit.
@@ -157,13 +176,15 @@ export class Contents {
   #take(contents) {
     const written = contents.map(({ key_json, ...record }) => (key_json ? { ...record, key: JSON.parse(key_json) } : record));
     const { key } = written.at(-1), known = this.records.get(key);
+    let winner;
     if (contents.every((one) => "key" in one && "key_json" in one)) {
       this.copied.add(key);
-      this.records.set(key, byLeaf(this.#leaves.get(key), written));
+      winner = byLeaf(this.#leaves.get(key), written);
     } else {
       this.#uncopied.add(key);
-      this.records.set(key, latest([...this.#displaced.get(key) ?? [], ...known ? [known] : [], ...written]));
+      winner = latest([...this.#displaced.get(key) ?? [], ...known ? [known] : [], ...written]);
     }
+    this.records.set(key, written.includes(winner) ? joined(winner, written) : winner);
   }
 
   /**
@@ -202,7 +223,7 @@ export class Contents {
       }
       // The form of the time tells a leaf that stands alone from a copy.
       const times = [created_at, updated_at.replace("Z", "+00:00")];
-      set("items", key, value && [value, ...times]);
+      set("items", key, value && [value, ...times, ...record.rivals ? [JSON.stringify(key), record.rivals] : []]);
       if (!value && this.#uncopied.has(key)) set("hashed_items", hash(key), [null, ...times, JSON.stringify(key)]);
     }
     return Object.keys(body).length ? [...writes, { type: "patch", body }] : writes;

@@ -15,6 +15,7 @@ const PAGE = "500";
 const LOT = { records: 31, bytes: 900_000 }; // in one commit, unless one record is larger; a batch takes 64 writes
 const READ_SHARE = 20; // reading one message by its id costs about as much as this many in a list
 const TRIES = 12; // of a write that other writers get ahead of
+const GUARDED_TRIES = 2; // of a put; after those, a busy namespace must not hold the put up
 const OVERTAKEN = ["session_exists", "message_exists", "message_redacted", "message_not_found", "version_moved", ...GONE];
 
 /** The namespaces of a client's space. */
@@ -126,7 +127,9 @@ export class Sessions {
       let { version } = contents;
       try {
         for (const lot of lots(records)) {
-          const guard = upkeep ? { if_match: version } : {};
+          // The guard keeps a put from hiding a value that has arrived since the read.
+          const guarded = upkeep || (tries < GUARDED_TRIES && lot.some((one) => one.replaces));
+          const guard = guarded ? { if_match: version } : {};
           // In one commit with the first items, so that a refused token leaves no empty namespace.
           const opening = version ? [] : [this.#opening(namespace, id)];
           const writes = [...opening, ...contents.writes(lot, form)].map((write, at) => ({ session: id, ...write, ...(at === 0 && guard) }));

@@ -1,10 +1,11 @@
 // The store of LangGraph.js: see docs/integrate/langgraph.md. langgraph.js exports it.
 
+import { randomBytes } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
 import { BaseStore, InMemoryStore, InvalidNamespaceError } from "@langchain/langgraph-checkpoint";
 import { textOfId } from "./names.js";
 import { Index, paths } from "./store-index.js";
-import { alive, compare, successor } from "./store-records.js";
+import { alive, allValues, compare, successor } from "./store-records.js";
 import { Sessions } from "./store-sessions.js";
 
 /** @import * as LangGraph from "@langchain/langgraph-checkpoint" */
@@ -43,6 +44,27 @@ export class CausewayStore extends BaseStore {
     return /** @type {LangGraph.OperationResults<Ops>} */ (results);
   }
 
+  /**
+   * @param {string[]} namespace
+   * @param {string} key
+   */
+  async getAll(namespace, key) {
+    const record = await this.#record(namespace, key);
+    return record ? allValues(record, Date.now()).map((one) => itemOf(namespace, one)) : [];
+  }
+
+  /**
+   * @param {string[]} namespace
+   * @param {string} key
+   * @param {Record<string, any>} value
+   * @param {LangGraph.Item[]} seen
+   */
+  async resolve(namespace, key, value, seen) {
+    const now = Date.now(), values = seen.map((item) => item.value);
+    const records = await this.#embedded([recordOf({ namespace, key, value }, now)]);
+    await this.#sessions.write(checked(namespace, 1), records, (wanted, stored) => successor(wanted, stored, now, values));
+  }
+
   /** @param {string[]} prefix */
   async migrate(prefix = []) {
     let written = 0;
@@ -62,9 +84,17 @@ export class CausewayStore extends BaseStore {
 
   /** @param {LangGraph.GetOperation} op */
   async #get({ namespace, key }) {
-    const { contents } = await this.#sessions.read(checked(namespace, 1), new Set([textOfId(key)]));
-    const record = contents.records.get(textOfId(key));
+    const record = await this.#record(namespace, key);
     return record && alive(record, Date.now()) ? itemOf(namespace, record) : null;
+  }
+
+  /**
+   * @param {string[]} namespace
+   * @param {string} key
+   */
+  async #record(namespace, key) {
+    const { contents } = await this.#sessions.read(checked(namespace, 1), new Set([textOfId(key)]));
+    return contents.records.get(textOfId(key));
   }
 
   /** @param {LangGraph.SearchOperation} op */
@@ -123,8 +153,8 @@ export class CausewayStore extends BaseStore {
 /** @type {(op: LangGraph.PutOperation, now: number) => ItemRecord} */
 function recordOf({ key, value, index }, now) {
   if (typeof value !== "object" || Array.isArray(value)) throw new TypeError("the value of an item is an object, or null to delete the item");
-  const at = new Date(now).toISOString();
-  const record = { key: textOfId(key), value: JSON.parse(JSON.stringify(value)), created_at: at, updated_at: at };
+  const at = new Date(now).toISOString(), id = randomBytes(4).toString("hex");
+  const record = { key: textOfId(key), value: JSON.parse(JSON.stringify(value)), created_at: at, updated_at: at, id };
   return index === undefined || index === null ? record : { ...record, index: index === false ? false : paths(index) };
 }
 

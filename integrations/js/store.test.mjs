@@ -76,6 +76,16 @@ test("after a cut, values have their own vectors, and a migration has undone no 
     const unused = indexOf(), found = await new CausewayStore(clientOf(edge), { index: unused }).search(namespace, { query: "second" });
     assert.deepEqual([found.map(({ value }) => value.text), found[0].score.toFixed(5), unused.texts], [["second", "changed"], "1.00000", []]);
   }
+
+  const all = async (key) => (await one.getAll(namespace, key)).map(({ value }) => value.text);
+  assert.deepEqual([await all("new"), await all("changed"), await all("deleted")], [["second", "first"], ["changed"], []]);
+  const seen = await one.getAll(namespace, "new");
+  for (const text of ["third", "fourth"]) await one.put(namespace, "new", { text });
+  assert.deepEqual((await all("new")).sort(), ["first", "fourth", "second"]);
+  await one.resolve(namespace, "new", { text: "both" }, seen);
+  assert.deepEqual(await all("new"), ["both", "fourth"]);
+  await one.delete(namespace, "new");
+  assert.deepEqual(await all("new"), []);
 });
 
 test("another model finds the items, and migrate stores its vectors", async () => {

@@ -139,6 +139,8 @@ def test_values_keep_their_vectors_and_upkeep_undoes_nothing(name: str, minute: 
         found = CausewayStore(client, index=model.index).search(where, query="second", refresh_ttl=False)
         assert {item.key: item.value["text"] for item in found} == {"new": "second", "changed": "anew", "read": "read"}
         assert (found[0].key, found[0].score, model.texts) == ("new", pytest.approx(1), ["second"])
+    every = {key: [item.value["text"] for item in one.get_all(where, key)] for key in ("new", "changed", "deleted")}
+    assert every == {"new": ["second", "first"], "changed": ["anew"], "deleted": []}
     one.delete(where, "new")
     assert "second" not in json.dumps(clients[0].session(f"lgs:{name}").document())
 

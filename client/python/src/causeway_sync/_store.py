@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping
+from typing import Any
 
-from langgraph.store.base import BaseStore, IndexConfig, Op, Result, TTLConfig
+from langgraph.store.base import BaseStore, IndexConfig, Item, Op, PutOp, Result, TTLConfig
 
 from ._async_client import AsyncClient
 from ._both import Both
@@ -55,6 +56,25 @@ class CausewayStore(BaseStore):
     async def abatch(self, ops: Iterable[Op]) -> list[Result]:
         return await self._run_async(self._operations.batch(ops))
 
+    def get_all(self, namespace: Namespace, key: str) -> list[Item]:
+        """The item that `get` returns, and then the other values that sites gave the key while they were apart."""
+        return self._run(self._operations.get_all(_checked(namespace), str(key)))
+
+    async def aget_all(self, namespace: Namespace, key: str) -> list[Item]:
+        return await self._run_async(self._operations.get_all(_checked(namespace), str(key)))
+
+    def resolve(self, namespace: Namespace, key: str, value: dict[str, Any], seen: Iterable[Item]) -> None:
+        """Puts a value in place of the items that `get_all` has returned. Values that have arrived since then stay."""
+        self._run(self._resolution(namespace, key, value, seen))
+
+    async def aresolve(self, namespace: Namespace, key: str, value: dict[str, Any], seen: Iterable[Item]) -> None:
+        await self._run_async(self._resolution(namespace, key, value, seen))
+
+    def _resolution(self, namespace: Namespace, key: str, value: dict[str, Any], seen: Iterable[Item]) -> Plan[None]:
+        ttl = self.ttl_config.get("default_ttl") if self.ttl_config else None
+        put = PutOp(_checked(namespace), str(key), dict(value), ttl=ttl)
+        return self._operations.resolve(put, [item.value for item in seen])
+
     def migrate(self, prefix: Namespace = ()) -> int:
         """Gives the namespaces under a prefix this store's format, labels and vectors. Counts the items written."""
         return self._run(self._operations.migrate(_checked(prefix)))
@@ -92,5 +112,5 @@ class CausewayStore(BaseStore):
 
 def _checked(prefix: Namespace) -> Namespace:
     if not isinstance(prefix, tuple):
-        raise TypeError(f'a prefix is a tuple such as ("memories",), not {prefix!r}')
+        raise TypeError(f'a namespace or prefix is a tuple such as ("memories",), not {prefix!r}')
     return prefix

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import logging
 import math
+import secrets
 from collections.abc import Generator, Iterable
 from copy import deepcopy
 from datetime import UTC, datetime, timedelta
@@ -17,7 +18,7 @@ from langgraph.store.memory import InMemoryStore
 from ._core import Steps, T
 from ._errors import Problem
 from ._store_index import Embed, Index, paths
-from ._store_records import Contents, Json, Namespace, Record, alive, refreshed, stamp, successor, swept
+from ._store_records import Contents, Json, Namespace, Record, alive, all_values, refreshed, stamp, successor, swept
 from ._store_sessions import Sessions
 
 Plan: TypeAlias = Generator[Steps[Any] | Embed, Any, T]
@@ -51,6 +52,16 @@ class Operations:
                 raise ValueError(f"{type(op).__name__} is no operation of a store")
         yield from self._put([op for op in ops if isinstance(op, PutOp)])
         return results
+
+    def get_all(self, namespace: Namespace, key: str) -> Plan[list[Item]]:
+        _, contents = yield self._sessions.read(namespace, {key})
+        record = contents.records.get(key)
+        return [Item(**_members(namespace, one)) for one in all_values(record, clock())] if record else []
+
+    def resolve(self, op: PutOp, seen: list[Json]) -> Plan[None]:
+        now = clock()
+        [record] = yield from self._embedded([_record_of(op, now)])
+        yield self._sessions.write(op.namespace, [op.key], lambda _, stored: successor(record, stored, now, seen))
 
     def migrate(self, prefix: Namespace) -> Plan[int]:
         written = 0
@@ -156,6 +167,7 @@ class Operations:
 
 def _record_of(op: PutOp, now: datetime) -> Record:
     record = Record(key=str(op.key), value=None, created_at=stamp(now), updated_at=stamp(now))
+    record["id"] = secrets.token_hex(4)
     if op.value is None:
         return record
     record["value"] = json.loads(json.dumps(dict(op.value), allow_nan=False))  # what is embedded is what is read later

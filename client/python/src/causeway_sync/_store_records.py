@@ -13,6 +13,7 @@ commit. If somebody redacts the message, the next put uses k-HASH(key)-1. The co
 - A key that is not valid Unicode is in key_json, as JSON text.
 - updated_at is by the writer's clock, and later than that of the item that the writer read.
 - index has the fields that were given to put, or false. ttl is in minutes.
+- id, replaces and rivals keep the values of a conflict: see _store_rivals.py.
 - Each vector of embedding has the length 1, and is base64 of little-endian 32-bit floats.
 
 After concurrent edits, a reader compares the message's content with those in the session's conflicts. The latest
@@ -23,7 +24,8 @@ a leaf: the array [value, created_at, updated_at] at /items/KEY in the context. 
 as JSON text in a fourth element, and counts only if the key has none under /items. A store without the role writes
 only leaves, with an updated_at that ends in +00:00. To delete an item whose message has no copy, it puts a leaf with
 the value null at /hashed_items/HASH(key). If a key has both a leaf and a message without a copy, the later updated_at
-wins, also among the leaves in conflicts. Writing such a message removes the key's leaves.
+wins, also among the leaves in conflicts. A leaf with rivals has them in a fifth element.
+Writing such a message removes the key's leaves.
 
 A copy is a leaf that mirrors an item's message. Releases up to 0.7.0 wrote copies in a namespace that has the label
 kind=langgraph-store or any leaf. The leaf's updated_at ends in Z, and the message's content has both key and key_json.
@@ -42,6 +44,7 @@ from itertools import count
 from typing import Any, Literal, NotRequired, TypedDict
 
 from ._names import hashed
+from ._store_rivals import joined, replaced_by, with_rivals
 from ._store_vectors import Embedding
 
 PREFIX = "lgs:"  # of the names of sessions
@@ -67,6 +70,9 @@ class Record(TypedDict):
     embedding: NotRequired[Embedding]
     ttl: NotRequired[float]
     expires_at: NotRequired[str]
+    id: NotRequired[str]
+    replaces: NotRequired[list[str]]
+    rivals: NotRequired[list[Record]]
 
 
 def id_of(namespace: Namespace) -> str:
@@ -99,14 +105,31 @@ def alive(record: Record, now: datetime) -> bool:
     return record["value"] is not None and ("expires_at" not in record or record["expires_at"] > stamp(now))
 
 
-def successor(record: Record, before: Record | None, now: datetime) -> Record | None:
-    """Dates a new record so that it follows the stored one, whatever the clock says. None: nothing is to be written."""
-    if record["value"] is None and (before is None or before["value"] is None):
+def all_values(record: Record, now: datetime) -> list[Record]:
+    """The item and its rivals that have not expired, each value once."""
+    living = [one for one in (record, *record.get("rivals", ())) if alive(one, now)]
+    return with_rivals(record, living).get("rivals", [])
+
+
+def successor(record: Record, before: Record | None, now: datetime, seen: list[Json] | None = None) -> Record | None:
+    """Dates a new record so that it follows the stored one, whatever the clock says. None: nothing is to be written.
+
+    A put keeps the rivals, and a delete removes them. With ``seen``, the record replaces exactly those values.
+    """
+    if record["value"] is None and (before is None or (before["value"] is None and "rivals" not in before)):
         return None
     if before is None:
         return record
+    if record["value"] is None:
+        rivals = []
+    elif seen is None:
+        rivals = [one for one in before.get("rivals", ()) if alive(one, now)]
+    else:
+        rivals = [one for one in all_values(before, now) if one["value"] not in seen]
     later = stamp(max(now, datetime.fromisoformat(before["updated_at"]) + timedelta(milliseconds=1)))
-    return {**record, "created_at": before["created_at"] if alive(before, now) else later, "updated_at": later}
+    created = before["created_at"] if alive(before, now) else later
+    replaces = replaced_by(before, rivals)
+    return with_rivals({**record, "created_at": created, "updated_at": later, "replaces": replaces}, rivals)
 
 
 def refreshed(record: Record | None, now: datetime) -> Record | None:
@@ -118,10 +141,14 @@ def refreshed(record: Record | None, now: datetime) -> Record | None:
 
 
 def swept(record: Record | None, now: datetime) -> Record | None:
-    """What is left of a record that has expired; None for any other."""
-    if record is None or record["value"] is None or alive(record, now):
+    """What is left of a record if its value or a rival has expired; None for any other."""
+    if record is None:
         return None
-    return _deleted(record)
+    expired = record["value"] is not None and not alive(record, now)
+    rivals = [one for one in record.get("rivals", ()) if alive(one, now)]
+    if not expired and rivals == record.get("rivals", []):
+        return None
+    return with_rivals(_deleted(record) if expired else record, rivals)
 
 
 def _deleted(record: Record) -> Record:
@@ -141,7 +168,8 @@ def _latest(records: list[Record]) -> Record:
 def _of_leaf(name: str, leaf: list[Any]) -> Record:
     value, created, updated, *long = leaf
     key = json.loads(long[0]) if long else name
-    return Record(key=key, value=value, created_at=created, updated_at=stamp(datetime.fromisoformat(updated)))
+    record = Record(key=key, value=value, created_at=created, updated_at=stamp(datetime.fromisoformat(updated)))
+    return with_rivals(record, long[1]) if len(long) > 1 else record
 
 
 def _by_leaf(leaf: Record | None, written: list[Record]) -> Record:
@@ -176,6 +204,8 @@ class Contents:
             if one["kind"] == "context" and one["path"].startswith("/items/"):
                 key = one["path"].removeprefix("/items/").replace("~1", "/").replace("~0", "~")
                 self._displaced[key] = [_of_leaf(key, other["value"]) for other in one["others"] if other.get("value")]
+        for key in self._displaced.keys() & self._leaves.keys():
+            self._leaves[key] = joined(self._leaves[key], [*self._displaced[key], self._leaves[key]])
         self.records = dict(self._leaves)  # by key
 
     def add(self, message: Mapping[str, Any]) -> None:
@@ -199,11 +229,12 @@ class Contents:
         key = written[-1]["key"]
         if all("key" in content and "key_json" in content for content in contents):
             self.copied.add(key)
-            self.records[key] = _by_leaf(self._leaves.get(key), written)
+            winner = _by_leaf(self._leaves.get(key), written)
         else:
             self._uncopied.add(key)
             known = [self.records[key]] if key in self.records else []
-            self.records[key] = _latest([*self._displaced.get(key, ()), *known, *written])
+            winner = _latest([*self._displaced.get(key, ()), *known, *written])
+        self.records[key] = joined(winner, written) if winner in written else winner
 
     def unmoved(self, key: str) -> bool:
         """Whether the context has more of the key than a copy of its message."""
@@ -230,7 +261,9 @@ class Contents:
             if form == "leaf":
                 # The form of the time tells a copy from a leaf that stands alone.
                 times = [record["created_at"], record["updated_at"].replace("Z", "+00:00")]
-                patch.setdefault("items", {})[key] = None if record["value"] is None else [record["value"], *times]
+                rivals = [json.dumps(key), record["rivals"]] if "rivals" in record else []
+                leaf = [record["value"], *times, *rivals]
+                patch.setdefault("items", {})[key] = None if record["value"] is None else leaf
                 if record["value"] is None and key in self._uncopied:
                     patch.setdefault("hashed_items", {})[_hash(key)] = [None, *times, json.dumps(key)]
         return [*writes, {"type": "patch", "body": patch}] if patch else writes

@@ -28,6 +28,7 @@ LOT_RECORDS = 31  # in one commit: a batch takes 64 writes
 LOT_BYTES = 900_000  # in one commit, unless one record is larger
 READ_SHARE = 20  # reading one message by its id costs about as much as this many in a list
 TRIES = 12  # of a write that other writers get ahead of
+GUARDED_TRIES = 2  # of a put; after those, a busy namespace must not hold the put up
 OVERTAKEN = ("session_exists", "message_exists", "message_redacted", "message_not_found", "version_moved", *MISSING)
 UNOPENED: Json = {"version": "", "labels": {}, "context": {}, "conflicts": []}
 
@@ -112,6 +113,7 @@ class Sessions:
         """Changes the records of keys, and gives how many it wrote.
 
         Upkeep writes again what it has read, so upkeep is only taken while nobody else has written to the session.
+        A put that replaces a record has the same guard at first, so that it hides no value that arrives meanwhile.
         """
         left, written, tries = dict.fromkeys(keys), 0, 0
         while left:
@@ -124,7 +126,8 @@ class Sessions:
                     # In one commit with the first items, so that a refused token leaves no empty namespace.
                     opening = [] if version else [self._opening(namespace, calls)]
                     writes = [*opening, *contents.writes(lot, form)]
-                    version = yield from self._commit(calls, writes, version if upkeep else "")
+                    guarded = upkeep or (tries < GUARDED_TRIES and any("replaces" in one for one in lot))
+                    version = yield from self._commit(calls, writes, version if guarded else "")
                     written, tries = written + len(lot), 0
                     for record in lot:
                         del left[record["key"]]
