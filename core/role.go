@@ -39,6 +39,8 @@ func (c role) Edges() []service.EdgeStatus {
 	return c.regions.Edges()
 }
 
+func (c role) IsAway(edge string) bool { return c.reports.IsAway(edge) }
+
 func (c role) EdgesHeard(space string, since time.Time) bool {
 	return c.reports.HeardSince(space, since)
 }

@@ -36,6 +36,7 @@ type coreLink struct {
 	sync       *node.Sync
 	statements *statements
 	questions  questions
+	away       awayList
 
 	// The configuration decides whether the link has these.
 	ring  *gossip.Ring // finds other nodes
@@ -130,6 +131,7 @@ func (l *coreLink) openSync() (err error) {
 		OnFact:         l.onFact,
 		OnReportWanted: l.statements.want,
 		OnQuestions:    l.questions.add,
+		OnAway:         l.away.set,
 		OnExamine:      l.examine,
 	}
 	if l.node.Near() {

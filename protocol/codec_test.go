@@ -78,7 +78,7 @@ func samples() []Message {
 			Text: "schöne ", Ended: true},
 		SignalAsk{"s1", "s-1"},
 		NodeReport{"edge-1", "v1.2.3", "shop 42", 7, 1_767_366_245_678, 12, math.MaxUint64, []Mode{{"disk_low", 1_767_366_245_000, ""}}, "core-1",
-			[]RolloutUse{{"default", "rollout:prompt", "v2", true, "v1", "too slow"}}, 0, nil, false, "", false, nil, 0, nil, nil, false, false, false, false, false, nil},
+			[]RolloutUse{{"default", "rollout:prompt", "v2", true, "v1", "too slow"}}, 0, nil, false, "", false, nil, 0, nil, nil, false, false, false, false, false, nil, "", 0},
 		FilePart{File{"default", "s", fileID}, 7, 2, []byte("hello"), nil},
 		FileHeld{File{"default", "s", fileID}, 7, 2, true, false},
 		FileAsk{File{"default", "s", fileID}, 5, MaxFilePart, 0, 0, vclock.Dot{}},
@@ -131,6 +131,7 @@ func moreSamples() []Message {
 		FileAsk{File: File{Space: "s1", Session: "s", ID: "sha256-" + strings.Repeat("0", 64)}, Most: 1, Ops: 3,
 			Pruning: vclock.Dot{Origin: "edge-1~a", Seq: 7}},
 		Deliver{Attachment: 3, N: 2, Frames: []Frame{replacedFrame()}},
+		NodeReport{Node: "edge-1", Away: "edge-2,edge-3", AwayHash: 7},
 	}
 }
 

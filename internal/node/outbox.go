@@ -137,7 +137,7 @@ func (n *Node) SessionStatus(_ context.Context, space, id string) (s service.Ses
 		if s.Session, err = session.ShownName(r, space, id); err != nil {
 			return err
 		}
-		s.Version = applied.String()
+		s.Version, s.Away = applied.String(), n.awayWriters(applied)
 		return n.sessionBacklog(r, &s, id, applied)
 	})
 	s.AtCore = s.Pending == 0

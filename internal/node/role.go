@@ -29,6 +29,8 @@ type Role interface {
 	Signals() service.Wire
 	// FileLinks returns the connections over which files are fetched.
 	FileLinks() filekeeper.Links
+	// IsAway reports whether another edge is known to be cut off from the core.
+	IsAway(edge string) bool
 	// Report adds the role's part to the node's status.
 	Report(*service.Status)
 }
@@ -93,6 +95,8 @@ func (Standalone) Request(context.Context, string, []byte) ([]byte, error) {
 func (Standalone) Signals() service.Wire { return nil }
 
 func (Standalone) FileLinks() filekeeper.Links { return filekeeper.Links{} }
+
+func (Standalone) IsAway(string) bool { return false }
 
 func (Standalone) Report(*service.Status) {}
 

@@ -46,6 +46,8 @@ type SyncConfig struct {
 	OnReportWanted func(withStatement bool)
 	// OnQuestions is called before that with [protocol.NodeReport.Settled] of the request; may be nil.
 	OnQuestions func([]protocol.FeedSeq)
+	// OnAway is called with [protocol.NodeReport.Away] and its hash. It must not block; may be nil.
+	OnAway func(list string, hash uint64)
 	// OnExamine is called with [protocol.NodeReport.Examine] of a request. It must not block; may be nil.
 	OnExamine func(request uint64)
 	// Refill has the node visit other core nodes, once they are known by [Sync.Meet];
@@ -159,6 +161,10 @@ func (s *Sync) Receive(ctx context.Context, data []byte) {
 	case protocol.Receipts:
 		s.node.acks.noteReceipt(s.node.Wall())
 	case protocol.NodeReport:
+		if m.AwayHash != 0 && s.cfg.OnAway != nil {
+			s.cfg.OnAway(m.Away, m.AwayHash)
+			return
+		}
 		if m.Upgraded {
 			s.node.MarkUpgraded()
 		}

@@ -93,6 +93,7 @@ func (a *api) servingOpenAI(rt *openaiapi.Route) http.HandlerFunc {
 		r, err := a.auth.Authorize(r, want)
 		defer exchange.OpenAccount(w, r, a.budget, access.ClientOf).Close()
 		call := &openaiapi.Call{W: w, R: r, TellIgnored: func(names []string) { parse.TellIgnored(w, names) }}
+		call.TellAway = func(edges []string) { parse.TellAway(w, edges) }
 		if err == nil {
 			call.Detach = a.detacher(r, name)
 			err = a.serveOpenAI(rt, call)

@@ -84,6 +84,7 @@ func (a *api) getSession(w http.ResponseWriter, r *http.Request, space, id strin
 	if err != nil {
 		return err
 	}
+	parse.TellAway(w, doc.Away)
 	if a.unchanged(w, r, &doc.Version) {
 		return nil
 	}

@@ -87,6 +87,8 @@ type Call struct {
 
 	// TellIgnored names in a header of the answer what had no effect.
 	TellIgnored func(names []string)
+	// TellAway names in a header of the answer the edges that may have more of the session.
+	TellAway func(edges []string)
 
 	// Session is set by the endpoint: the session that the call was about, if any.
 	Session string
@@ -172,6 +174,14 @@ func (c *Call) ignore(names ...string) {
 			name = responses.ChatName(name)
 		}
 		c.ignored = append(c.ignored, name)
+	}
+}
+
+// tellGaps prepares the headers that say what the model did not get.
+func (c *Call) tellGaps(p *progress) {
+	c.ignore(p.ignored...)
+	if len(p.awaySites) > 0 {
+		c.TellAway(p.awaySites)
 	}
 }
 

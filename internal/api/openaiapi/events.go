@@ -12,13 +12,14 @@ import (
 
 // progress is how far a run has come.
 type progress struct {
-	events   [][]byte        // as they are sent; nil unless the request asked for a stream
-	response json.RawMessage // nil until it is certain that the request is not refused
-	stored   []string        // the messages whose content the run holds
-	ignored  []string        // what the model that answers did not get
-	ended    bool
-	err      error         // why it failed or was dropped
-	changed  chan struct{} // closed by the next change
+	events    [][]byte        // as they are sent; nil unless the request asked for a stream
+	response  json.RawMessage // nil until it is certain that the request is not refused
+	stored    []string        // the messages whose content the run holds
+	ignored   []string        // what the model that answers did not get
+	awaySites []string        // see [session.Document.Away]
+	ended     bool
+	err       error         // why it failed or was dropped
+	changed   chan struct{} // closed by the next change
 }
 
 // read returns the progress with the events from a number on. A run that was dropped has only its error.

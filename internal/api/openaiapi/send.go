@@ -26,7 +26,7 @@ func sendOutcome(c *Call, r *run) error {
 	if p.response == nil || p.err != nil && !r.background {
 		return p.err
 	}
-	c.ignore(p.ignored...)
+	c.tellGaps(&p)
 	return c.sendResponse(p.response)
 }
 
@@ -38,7 +38,7 @@ func (e *Endpoint) sendEvents(c *Call, r *run, from int) error {
 	if err != nil || p.response == nil && !s.begun {
 		return cmp.Or(err, p.err)
 	}
-	c.ignore(p.ignored...)
+	c.tellGaps(&p)
 	for p.response != nil {
 		if err := s.send(p.events...); err != nil || p.ended {
 			return err

@@ -20,6 +20,7 @@ func (e *Endpoint) mayAnswer(ctx context.Context, t *turn) error {
 		return nil
 	}
 	doc, err := e.node.Session(service.WithMarks(ctx, 0), t.cmd.Space, t.cmd.Session)
+	t.awaySites = doc.Away
 	if err != nil || !t.store {
 		return err
 	}

@@ -36,7 +36,7 @@ func alike(a, b protocol.NodeReport) bool {
 	return a.Version == b.Version && a.Site == b.Site && a.Backlog == b.Backlog && a.BacklogSince == b.BacklogSince &&
 		a.Spaces == b.Spaces && a.Behind == b.Behind && a.Sessions == b.Sessions && a.Files == b.Files && slices.EqualFunc(a.Degraded, b.Degraded, sameMode) &&
 		bytes.Equal(a.Absence, b.Absence) && slices.Equal(a.Rollouts, b.Rollouts) && coarse(a.BytesFree) == coarse(b.BytesFree) &&
-		slices.EqualFunc(a.Models, b.Models, sameModel) && a.LacksFiles == b.LacksFiles && a.Comparing == b.Comparing
+		slices.EqualFunc(a.Models, b.Models, sameModel) && a.LacksFiles == b.LacksFiles && a.Comparing == b.Comparing && a.AwayHash == b.AwayHash
 }
 
 // sameModel ignores the counts of tokens, which can wait for the next report.

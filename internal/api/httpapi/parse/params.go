@@ -80,6 +80,16 @@ func CheckValues(query string, known []string) error {
 	return nil
 }
 
+// HeaderAway names the edges that are cut off from the core, and may have writes which an answer lacks.
+const HeaderAway = "Causeway-Away"
+
+// TellAway sets [HeaderAway] if an edge is away.
+func TellAway(w http.ResponseWriter, edges []string) {
+	if len(edges) > 0 {
+		w.Header().Set(HeaderAway, strings.Join(edges, ", "))
+	}
+}
+
 // TellIgnored sets [HeaderIgnored].
 func TellIgnored(w http.ResponseWriter, names []string) {
 	names = slices.Compact(slices.Sorted(slices.Values(names)))
