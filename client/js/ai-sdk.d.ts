@@ -6,7 +6,10 @@ export interface ChatStore<Message extends UIMessage = UIMessage> {
   createChat(): Promise<string>;
   /** A chat that is not there is empty. */
   loadChat(chatId: string): Promise<Message[]>;
-  /** Appends what is new and edits what changed. It throws `session_erased` for the list of a chat that was erased. */
+  /**
+   * Appends what is new and edits what changed. It throws `session_erased` for the list of a chat that was erased.
+   * During a takeover it stores a list that ends with a question, and throws `taken_over`: do not call the model then.
+   */
   saveChat(chat: { chatId: string; messages: Message[] }): Promise<void>;
 }
 

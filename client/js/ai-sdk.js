@@ -6,11 +6,14 @@
 
 import { GONE, batches, codeOf, digest, textsIn } from "./adapter.js";
 import { Branches } from "./ai-sdk-branches.js";
+import { filesIn, standsForFile, uiPartsOf } from "./ai-sdk-files.js";
 import { callsIn, furthest, isOlder, mayLag, seenOf, withCallsOf } from "./ai-sdk-stale.js";
 import { publish, replay, resume } from "./ai-sdk-stream.js";
 import { Problem } from "./causeway.js";
+import { insertFiles } from "./file-parts.js";
 import { readHistory } from "./history.js";
 import { locate, namesOf, textOfId } from "./names.js";
+import { isSilenced, refuseAnswer } from "./takeover.js";
 
 const GLANCE = 500; // ms in which a node fetches a stream from another site
 const NAME = /^[A-Za-z0-9][A-Za-z0-9._:-]{0,127}$/; // of messages in causeway
@@ -33,12 +36,21 @@ export function chatStore(client, { open = {} } = {}) {
   async function loadChat(chatId) {
     const id = textOfId(chatId), session = await sessionOf(id), all = await read(client, session);
     const conflicts = all.some(mayLag) ? (await session.document({ missing: "mark" })).conflicts : [];
-    const messages = new Branches(all).shown().filter(readable).map((message) => uiMessageOf(furthest(message, conflicts)));
+    const shown = new Branches(all).shown().filter(readable), withFiles = new Set(shown.filter((message) => filesIn(message).length));
+    await insertFiles(client, session, [...withFiles]);
+    const messages = shown.map((message) => ({ ...uiMessageOf(furthest(message, conflicts)), ...(withFiles.has(message) && { parts: uiPartsOf(message.content) }) }));
     seen.loaded(id, messages);
     return messages;
   }
 
   async function saveChat({ chatId, messages }) {
+    await saveList(chatId, messages);
+    if (messages.at(-1)?.role !== "user") return;
+    const session = await sessionOf(chatId);
+    if (await isSilenced(session)) await refuseAnswer(session);
+  }
+
+  async function saveList(chatId, messages) {
     for (const id = textOfId(chatId); ;) {
       const session = await sessionOf(id), all = await read(client, session);
       await refuseErased(id, messages, all);
@@ -139,13 +151,14 @@ async function edit(session, old, wanted) {
 }
 
 /** The edit that brings a page's message into the stored one, or nothing if the page has no news. */
-function editOf(old, { content, metadata: { ui } }) {
+function editOf(old, { content: given, metadata: { ui } }) {
   if (old.redacted) return undefined;
+  const files = filesIn(old).length && given.some(standsForFile) ? filesIn(old) : [], content = files.length ? given.filter((part) => !standsForFile(part)) : given;
   const shown = uiMessageOf(old), older = isOlder(content, shown.parts);
   const next = older ? { ...shown, parts: withCallsOf(content, shown.parts) } : { parts: content, metadata: ui.metadata };
   if (textOf(next) === textOf(shown)) return undefined;
   const metadata = old.metadata?.ui ? { ui: { ...old.metadata.ui, metadata: next.metadata } } : old.metadata;
-  return { content: next.parts, ...(metadata && { metadata }) };
+  return { content: [...next.parts, ...files], ...(metadata && { metadata }) };
 }
 
 /** Appends messages and gives the refusals. What follows a refused message is put behind the last one that was stored. */
@@ -215,10 +228,10 @@ function messagesOf(messages, stored) {
 
 const madeName = (id, after, parts) => `ui-${digest(JSON.stringify([id, after, id ? "" : parts]))}`;
 
-/** Another client's message without text, such as a tool call, is left out: it would have no parts. */
-const readable = ({ content, metadata }) => metadata?.ui || textsIn(content).length;
+/** Another client's message without text or files, such as a tool call, is left out: it would have no parts. */
+const readable = (message) => message.metadata?.ui || textsIn(message.content).length || filesIn(message).length;
 
-/** Text is all that is taken from other clients. */
+/** Of other clients' messages it takes the text. loadChat adds the files. */
 function uiMessageOf({ id, role, content, metadata }) {
   const ui = metadata?.ui;
   if (ui) return { id: ui.id === "" ? id : ui.id ?? id, role, parts: content, ...(ui.metadata !== undefined && { metadata: ui.metadata }) };

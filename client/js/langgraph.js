@@ -3,15 +3,18 @@
 import { BaseCheckpointSaver, INTERRUPT, RESUME, copyCheckpoint, getCheckpointId } from "@langchain/langgraph-checkpoint";
 import { INSIDE } from "./graph-handler.js";
 import { textOfId } from "./names.js";
+import { takenOverError } from "./takeover.js";
 import { NO_TASK, awaited, decisionIn, fitting, wasRead } from "./threads/approvals.js";
 import { Foreign, place } from "./threads/archive.js";
+import { insertFiles, withoutFiles } from "./threads/attachments.js";
 import { deltaHistory } from "./threads/deltas.js";
 import { Link } from "./threads/link.js";
 import { giveIds, nameOf } from "./threads/messages.js";
 import { START, atRest, published } from "./threads/publishing.js";
 import { BEGINNING, Reader } from "./threads/reader.js";
 import { ASK_AGAIN, EDITED, SEEN, runOf } from "./threads/run.js";
-import { checkUnchanged, guardEdits, isRun, latestFor, notingCaller, takeInput } from "./threads/start.js";
+import { checkUnchanged, guardEdits, isRun, latestFor, listsForInput, notingCaller, takeInput } from "./threads/start.js";
+import { refuseRun } from "./threads/takeover.js";
 import { Writer } from "./threads/writer.js";
 
 export { graphHandler } from "./graph-handler.js";
@@ -92,6 +95,9 @@ export class CausewaySaver extends BaseCheckpointSaver {
       if (start) link.fits.set(start, await link.reading(() => fitting(this.#reader(link), start)));
       link.handed.add(found.checkpoint.id);
       link.erased.delete(found.checkpoint.id);
+      const values = found.checkpoint.channel_values;
+      const states = isRun(config) ? [[values, found.pendingWrites], ...listsForInput(values[this.#rules.messages])] : [];
+      for (const state of states) await insertFiles(link, state);
       return found;
     });
   }
@@ -138,7 +144,13 @@ export class CausewaySaver extends BaseCheckpointSaver {
     const checkpoint = copyCheckpoint(given), { id, channel_values: values } = checkpoint, channel = this.#rules.messages, run = runOf(config);
     if (metadata.source === "input") takeInput(values[channel], values[START]?.[channel], run);
     if (channel && !ns) for (const update of [values[channel], values[START]?.[channel]]) giveIds(update);
+    const known = this.#links.get(textOfId(thread_id)), asks = metadata.source === "input" && isRun(config) && channel && !ns;
+    if (asks && known?.thread.takenOver && !run.serving) { // serve heeds takeovers itself
+      known.refused.add(id);
+      return this.#with(thread_id, (link) => refuseRun(link, this.#rules, values[START]?.[channel]));
+    }
     await this.#with(thread_id, async (link) => {
+      checkpoint.channel_values = withoutFiles(values);
       const copies = !ns && metadata.source === "fork" && link.thread.archive.continued.has(place(ns, parent));
       const fork = link.thread.visited.get(parent) ?? (copies ? this.#reader(link).visit() : undefined);
       const tasks = link.early.get(place(ns, id)) ?? [], continues = parent ?? metadata.parents?.[""];
@@ -167,6 +179,7 @@ export class CausewaySaver extends BaseCheckpointSaver {
   putWrites(config, writes, taskId, path = "") {
     const decision = decisionIn(taskId, writes);
     const { thread_id, checkpoint_id: id, [EDITED]: edited } = config.configurable ?? {};
+    if (thread_id !== undefined && this.#links.get(textOfId(thread_id))?.refused.delete(id)) throw takenOverError();
     if (edited && edited === id && (decision || taskId === NO_TASK)) throw new StaleResume(textOfId(thread_id));
     if (decision) checkUnchanged(config);
     if (decision && isRun(config) && !this.#takes(config, ...decision)) throw new StaleResume(textOfId(thread_id));
@@ -186,6 +199,7 @@ export class CausewaySaver extends BaseCheckpointSaver {
     const task = { task: taskId, path, writes: [...writes] }, run = runOf(config);
     if (run.note.waiting && writes.some(([channel]) => channel === RESUME)) throw new AmbiguousResume(textOfId(thread_id), run.note.waiting);
     for (const [channel, update] of writes) if (channel === this.#rules.messages && !ns) giveIds(update);
+    task.writes = withoutFiles(task.writes);
     await this.#with(thread_id, (link) => this.#persist(link, config, [task], async (manner) => {
       const entry = await lookFor(link, ns, id);
       if (!entry && !link.erased.has(id)) {
@@ -252,7 +266,9 @@ export class CausewaySaver extends BaseCheckpointSaver {
       // With a note, the state is that of a checkpoint which the next run will store.
       const entry = found && note.of ? { ...found, id: "", parent: found.id, reading: true, merged: note.merged, woven: note.woven } : found;
       const of = async (channel) => [channel, entry ? await deltaHistory(link.values, entry, channel, this.#rules.messages) : { writes: [] }];
-      return Object.fromEntries(await Promise.all(channels.map(of)));
+      const histories = Object.fromEntries(await Promise.all(channels.map(of)));
+      await insertFiles(link, histories);
+      return histories;
     });
   }
 

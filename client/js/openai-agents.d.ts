@@ -8,9 +8,12 @@ export declare class CausewaySession
   /** With open, how the session is opened if it is not there: a ttl, labels. */
   constructor(client: Client, id: string | number | bigint, options?: { open?: Opening });
   getSessionId(): Promise<string>;
-  getItems(limit?: number): Promise<AgentInputItem[]>;
+  readonly acceptsRunContext: true;
+  /** A `sessionInputCallback`. During a takeover it stores the run's input, and throws `taken_over` before the model runs. */
+  readonly checkTakeover: (history: AgentInputItem[], newItems: AgentInputItem[]) => Promise<AgentInputItem[]>;
+  getItems(limit?: number, runContext?: object): Promise<AgentInputItem[]>;
   /** Adds items: all or none, unless they are more than a node takes in one call. */
-  addItems(items: AgentInputItem[]): Promise<void>;
+  addItems(items: AgentInputItem[], runContext?: object): Promise<void>;
   /** Replaces the history in one commit: after a failure or a kill, the old or the new history is there. */
   replaceItems(items: AgentInputItem[]): Promise<void>;
   replaceHistoryWithCompaction(items: AgentInputItem[]): Promise<void>;

@@ -7,9 +7,11 @@ import { MemorySession, UserError } from "@openai/agents-core";
 import { GONE, codeOf, digest, textsIn } from "./adapter.js";
 import { Problem } from "./causeway.js";
 import { Known, keptOf, replacedOf } from "./compaction.js";
+import { inlineFile, insertFiles } from "./file-parts.js";
 import { readHistory } from "./history.js";
 import { locate, textOfId } from "./names.js";
 import { Erased, MOST_MESSAGES, appendInBatch, reopen, replaceMessages } from "./replace.js";
+import { isSilenced, refuseAnswer } from "./takeover.js";
 
 const LEAST_READ = 20; // messages
 const PART = /(^|_)(text|image|file|audio)(_url)?$/; // types of the parts of a content
@@ -21,6 +23,7 @@ const NO_COMPACTION = ["upgrade_pending", "batch_too_large"];
 const replaceCompacted = Symbol("replaceCompacted"); // names a method that only atomicCompaction calls
 
 export class CausewaySession {
+  acceptsRunContext = true; // tells a run's calls from those of the program
   #client;
   #id;
   #open;
@@ -29,6 +32,7 @@ export class CausewaySession {
   #knownAtWrite; // the same at the last write, so all that the last turn can have seen
   #foundErased = false; // by the last getItems, and nothing was written since
   #used = false; // this object has read or written, so a run may have begun before an erasure
+  #silenced = new WeakSet(); // the contexts of the runs that read the history during a takeover
 
   constructor(client, id, { open = {} } = {}) {
     this.#client = client;
@@ -40,7 +44,20 @@ export class CausewaySession {
 
   async getSessionId() { return this.#id; }
 
-  async getItems(limit = Infinity) {
+  /** A sessionInputCallback. During a takeover it stores the run's input, and throws taken_over before the model runs. */
+  checkTakeover = async (history, newItems) => {
+    if (await isSilenced(await this.#session())) await this.#refuse(newItems);
+    return [...history, ...newItems];
+  };
+
+  async #refuse(input) {
+    await this.addItems(input);
+    await refuseAnswer(await this.#session());
+  }
+
+  async getItems(limit = Infinity, runContext = undefined) {
+    if (runContext && await isSilenced(await this.#session())) this.#silenced.add(runContext);
+    else this.#silenced.delete(runContext);
     let erased = false;
     const latest = await this.#latest(limit, () => { erased = true; });
     const earlier = (latest.length >= limit && this.#known) || [];
@@ -50,8 +67,11 @@ export class CausewaySession {
     return latest.map(({ item }) => item);
   }
 
-  async addItems(items) {
+  async addItems(items, runContext = undefined) {
     if (!items.length) return;
+    // The SDK gives a session the question only after the model has run.
+    const isTurn = items.some(({ role }) => role === "user") && !items.some(({ type }) => type === "compaction");
+    if (isTurn && this.#silenced.has(runContext)) await this.#refuse(items.filter(isQuestion));
     try {
       await this.#append(items.map(messageOf), this.#beginsAnew(items));
     } catch (error) { // more than the node takes at once goes in halves
@@ -170,6 +190,7 @@ export class CausewaySession {
       throw new Problem({ status: 409, code: "message_redacted", title: "a message was redacted since the history was read" });
     }
     if (!messages || items.length > MOST_MESSAGES) return false;
+    await insertFiles(this.#client, session, messages);
     const stored = messages.map((message) => ({
       id: message.id,
       marks: message.redacted || message.missing_files ? [] : itemsOf(message).map(canonical),
@@ -204,6 +225,7 @@ export class CausewaySession {
         return [];
       });
       const found = [], replaced = new Set();
+      await insertFiles(this.#client, session, messages);
       for (const message of messages.reverse()) {
         for (const id of message.metadata?.operation?.replaces ?? []) replaced.add(id);
         if (message.redacted || replaced.has(message.id)) continue;
@@ -311,13 +333,13 @@ function itemsOf(message) {
   const item = metadata?.item;
   // The Python adapter keeps an item of its SDK under the same name, beside a type, with a role or without content.
   const own = item && typeof item === "object" && !message.type && !item.role && (calls || role === "tool" || content);
-  if (!own) return itemsOfOthers(message);
+  if (!own || role === "user" && Array.isArray(content) && content.some((part) => part?.stored)) return itemsOfOthers(message);
   if (calls) return [revived({ ...item, callId: calls[0].id, name: calls[0].name, arguments: calls[0].arguments })];
   if (role === "tool") return [revived({ ...item, name, callId, output: metadata.single ? content[0] : content })];
   return [revived({ ...item, role, content })];
 }
 
-/** Reads what another client wrote: text, tool calls and their results. */
+/** Reads what another client wrote: text, a user's files, tool calls and their results. */
 function itemsOfOthers(message) {
   const { type, id, encrypted_content } = message.metadata?.item ?? message;
   if (type === "compaction") return [{ type, id, encrypted_content }]; // it has the same form in the SDK for Python
@@ -332,9 +354,17 @@ function itemsOfOthers(message) {
     const { name, arguments: input } = call.function ?? call;
     return { type: "function_call", callId: call.id, name, status: "completed", arguments: textOf(input) };
   });
+  if (role === "user" && Array.isArray(content) && content.some(inlineFile)) return [{ type: "message", role, content: content.flatMap(inputsOf) }];
   if (!text) return items;
   if (role !== "assistant") return [{ type: "message", role: role === "system" ? role : "user", content: text }];
   return [{ type: "message", role, status: "completed", content: [{ type: "output_text", text }] }, ...items];
+}
+
+/** A part of another client's message as the SDK's parts. */
+function inputsOf(part) {
+  const { url, mediaType, filename = "file", text } = inlineFile(part) ?? {};
+  if (!url) return textsIn([{ type: part?.type, text: text ?? part?.text }]).map((words) => ({ type: "input_text", text: words }));
+  return [mediaType.startsWith("image/") ? { type: "input_image", image: url } : { type: "input_file", file: url, filename }];
 }
 
 /** A function call or its output of the Responses API, as the Python adapter stores them, in the form of a chat. */

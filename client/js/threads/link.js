@@ -3,7 +3,8 @@
 import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { GONE, codeOf } from "../adapter.js";
-import { Problem, Unavailable } from "../causeway.js";
+import { Problem, Unavailable, takenOver } from "../causeway.js";
+import { partsFor } from "../file-parts.js";
 import { locate } from "../names.js";
 import { KEY, Lacking } from "./archive.js";
 import { Line } from "./conversation.js";
@@ -47,6 +48,8 @@ export class Link {
   erased = new Set();
   /** @type {WeakMap<object, import("./approvals.js").Fits>} the decisions that a run from a checkpoint takes */
   fits = new WeakMap();
+  /** @type {Set<string>} the input checkpoints of runs that a takeover keeps from starting */
+  refused = new Set();
   #setup;
   #inline = false; // see Manner
   #calls = 0;
@@ -90,6 +93,9 @@ export class Link {
     if (!this.thread.version && !this.erased.size) await this.#open();
     return this.#session();
   }
+
+  /** @param {import("../file-parts.js").StoredFile[]} files */
+  async partsFor(files) { return partsFor(this.#setup.client, await this.#session(), files); }
 
   /**
    * Puts the session on the waiting list, or takes it off.
@@ -151,6 +157,7 @@ export class Link {
       for (const { type, context, labels, message: given } of page.changes) {
         const message = given && asFirstNamed(given);
         patched ||= KEY in (context ?? {}) || LABEL in (labels ?? {});
+        patched ||= "takeovers" in (context ?? {});
         take(context, thread);
         if (!message) continue;
         revised ||= type !== "message" || thread.conversation.lines.has(message.id) || isLegacy(message);
@@ -186,6 +193,7 @@ export class Link {
   #takeDocument({ context, conflicts, labels }) {
     const { thread } = this, found = take(context, thread);
     thread.labelled = labels[LABEL] === "yes";
+    thread.takenOver = Boolean(takenOver({ context }));
     thread.slots = new Map(Object.entries(context[KEY] ?? {}));
     for (const { kind, path, others } of conflicts) { // one site has used a key again while another site removed the key
       if (kind !== "context" || !path.startsWith(`/${KEY}/`)) continue;

@@ -52,6 +52,12 @@ export async function latestFor(reader, named, config) {
 }
 
 /**
+ * The lists that takeInput may put in the place of a state's messages.
+ * @param {any} list
+ */
+export const listsForInput = (list) => Object.values(forInput.get(list) ?? {});
+
+/**
  * Keeps a run from resuming if its messages have changed, and tells the writer which revisions were read.
  * LangGraph shows a checkpointer nothing of the input null, so the state loses its next nodes. New input needs none.
  * @param {import("./reader.js").Reader} reader

@@ -40,6 +40,7 @@ export class Thread {
   conversation = new Conversation();
   version = ""; // empty if the node has no such session
   labelled = false; // the session has the label waiting.approval
+  takenOver = false; // by a person
   whole = false; // the history was read
   /** @type {Map<string, string>} what the context holds; "" for a key with a conflict */
   slots = new Map();

@@ -170,7 +170,7 @@ func (a *api) fileRoutes() []route.Route {
 		{Method: http.MethodGet, Path: route.SessionPath + "/files", Name: "list-files", Summary: "List the files of a session that are at this node",
 			Answer: filesAnswer{}, Status: 200, Scope: access.ToRead, Serve: withTarget(a.listFiles)},
 		{Method: http.MethodGet, Path: route.SessionPath + "/files/{file}", Name: "get-file", Summary: "Read a file, or a range of it; it is fetched if it is not here",
-			Status: 200, Scope: access.ToRead, Plain: true, Serve: withTarget(a.getFile)},
+			Query: []string{"for", "filename"}, Status: 200, Scope: access.ToRead, Plain: true, Serve: withTarget(a.getFile)},
 		{Method: http.MethodHead, Path: route.SessionPath + "/uploads/{upload}", Name: "show-upload", Summary: "Show how much of an upload is here (tus 1.0.0)",
 			Status: 200, Scope: access.ToWrite, Plain: true, Serve: a.showUpload},
 		{Method: http.MethodPatch, Path: route.SessionPath + "/uploads/{upload}", Name: "go-on-upload", Summary: "Continue an upload (tus 1.0.0)",

@@ -13,6 +13,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/api/httpapi/exchange"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/parse"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/problem"
+	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 )
@@ -96,6 +97,14 @@ func (a *api) listFiles(w http.ResponseWriter, r *http.Request, space, id string
 func (a *api) getFile(w http.ResponseWriter, r *http.Request, space, id string) error {
 	if err := exchange.CountTransfer(w); err != nil {
 		return err
+	}
+	q := parse.NewQuery(r)
+	api, filename := q.OneOf("for", "", string(modelapi.OpenAI), string(modelapi.Responses)), q.String("filename")
+	if q.Err != nil {
+		return q.Err
+	}
+	if api != "" {
+		return a.getFilePart(w, r, space, id, modelapi.API(api), filename)
 	}
 	name := r.PathValue("file")
 	c, err := a.files.OpenFile(r.Context(), space, id, name)

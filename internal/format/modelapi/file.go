@@ -20,7 +20,7 @@ type File struct {
 	api API // that knows ID
 }
 
-// fileOf reads a part of chat completions, Responses or Anthropic that is a file,
+// fileOf reads a part of chat completions, Responses, Anthropic or a framework that is a file,
 // nil for any other.
 func fileOf(kind string, p map[string]json.RawMessage) *File {
 	var f File
@@ -59,7 +59,7 @@ func fileOf(kind string, p map[string]json.RawMessage) *File {
 	}
 	f.Data = standardBase64(f.Data)
 	if f.Data == "" && f.URL == "" && f.ID == "" {
-		return nil
+		return frameworkFile(kind, p)
 	}
 	return &f
 }

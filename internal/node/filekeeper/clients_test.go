@@ -261,6 +261,57 @@ func TestModelGetsFiles(t *testing.T) {
 	}
 }
 
+// An adapter gets for one file what the model view has for it.
+func TestFileAsPart(t *testing.T) {
+	t.Parallel()
+	f := openFiles(t)
+	png := "\x89PNG\r\n\x1a\n\x00\x00\x00\rIHDR\x00\x00\x03\x00\x00\x00\x02\x00" + strings.Repeat("p", 1000)
+	raw := strings.Repeat("\x00\x01\x02\xff", 100)
+	for _, content := range []string{png, raw, "Dear nurse"} {
+		f.call("POST", filesPath, content)
+	}
+	url := "data:image/png;base64," + base64.StdEncoding.EncodeToString([]byte(png))
+	for _, c := range []struct{ content, api, want string }{
+		{png, "openai", `{"type":"image_url","image_url":{"url":"` + url + `"}}`},
+		{png, "responses", `{"type":"input_image","detail":"auto","image_url":"` + url + `"}`},
+		{"Dear nurse", "openai", `{"type":"text","text":"[file a]\nDear nurse"}`},
+		{raw, "openai", `{"type":"text","text":"[file a, which no model reads]"}`},
+		{"away", "responses", `{"type":"input_text","text":"[file a, which has not come yet]"}`},
+	} {
+		w := f.call("GET", filesPath+"/"+idOf(c.content)+"?filename=a&for="+c.api, "")
+		if got := strings.TrimSpace(w.Body.String()); w.Code != 200 || got != c.want {
+			t.Errorf("%.10q for %s: got %d %.200s, want %.200s", c.content, c.api, w.Code, got, c.want)
+		}
+	}
+	for path, want := range map[string]int{"/" + idOf(png) + "?for=gemini": 400, "/file-1?for=openai": 404} {
+		if w := f.call("GET", filesPath+path, ""); w.Code != want {
+			t.Errorf("GET %s = %d, want %d", path, w.Code, want)
+		}
+	}
+}
+
+// A picture in a framework's own form is a picture in the model view. Other data stays text.
+func TestModelGetsPicturesOfFrameworks(t *testing.T) {
+	t.Parallel()
+	data := base64.StdEncoding.EncodeToString([]byte("\x89PNG\r\n\x1a\n\x00\x00\x00\rIHDR\x00\x00\x03\x00\x00\x00\x02\x00" + strings.Repeat("p", 1000)))
+	url := "data:image/png;base64," + data
+	parts := []string{
+		`{"type":"file","mediaType":"image/png","filename":"rash.png","url":"` + url + `"}`,
+		`{"type":"file","mediaType":"image/png","data":"` + data + `"}`,
+		`{"type":"image","image":"` + url + `"}`,
+		`{"type":"image","mime_type":"image/png","base64":"` + data + `"}`,
+		`{"type":"image","source_type":"base64","mimeType":"image/png","data":"` + data + `"}`,
+		`{"type":"input_image","image":"` + url + `"}`,
+	}
+	f := openFiles(t)
+	f.call("POST", "/v1/spaces/default/sessions/s/messages", `{"role":"user","content":[`+strings.Join(parts, ",")+`,{"type":"file","data":"mine"}]}`)
+	view := f.call("GET", "/v1/spaces/default/sessions/s/messages?view=model&for=openai", "").Body.String()
+	pictures := strings.Count(view, `{"type":"image_url","image_url":{"url":"`+url+`"}}`)
+	if pictures != len(parts) || strings.Count(view, data) != pictures || !strings.Contains(view, `\"data\":\"mine\"`) {
+		t.Errorf("got %d pictures, want %d and the other part as text: %.300s", pictures, len(parts), view)
+	}
+}
+
 // A long result that is kept as a file stands for itself, unless a text beside it is its preview.
 func TestModelGetsLongResults(t *testing.T) {
 	t.Parallel()

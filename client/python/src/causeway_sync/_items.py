@@ -4,13 +4,16 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from enum import Enum
 from typing import Any, cast
 
 from agents.items import TResponseInputItem
 
+from ._core import Steps
+from ._file_parts import parts_for, stored_file
 from ._questions import is_closing
+from ._session import SessionCalls
 from ._types import Message
 
 NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._:-]{0,127}")  # of a message; nodes give names with ~
@@ -41,6 +44,9 @@ OWN = frozenset(
 KNOWN = re.compile(r"message|reasoning|(function|custom_tool)_call(_output)?")  # that all nodes read as they are
 PARTS = re.compile("(input|output)_")  # types of the parts of a content
 TEXTS = ("text", "input_text", "output_text")  # types of the parts that are words
+FILES = ("file", "image", "image_url", "input_image", "input_file")  # types of the parts that are pictures or files
+FILE_VALUES = ("url", "image_url", "file_data", "base64", "data", "image", "file")  # members with a URL or base64
+MEDIA_TYPES = ("mediaType", "mime_type", "mimeType", "media_type")
 
 
 class Form(Enum):
@@ -121,14 +127,59 @@ def to_item(message: Message) -> list[TResponseInputItem]:
         return items({"type": "function_call_output", "call_id": call, "output": text_of(message.get("content"))})
     content = message.get("content")
     parts = [part.get("type", "") for part in content if isinstance(part, dict)] if isinstance(content, list) else []
-    if isinstance(kept, dict) or "ui" in metadata:  # of an adapter for JavaScript: only the text has the same form
+    by_javascript = isinstance(kept, dict) or "ui" in metadata  # of its adapters: only the text has the same form
+    is_item = not by_javascript and ("type" in message or any(PARTS.match(part) for part in parts))
+    needs_form = isinstance(content, list) and any(stored_file(one) if is_item else _file_of(one) for one in content)
+    if message["role"] == "user" and isinstance(content, list) and needs_form:
+        inputs = (_file_of(part) or _words_of(part) for part in content)
+        return items({"role": "user", "content": [part for part in inputs if part]})
+    if by_javascript:
         if isinstance(content, list):
             content = [part for part in content if isinstance(part, dict) and part.get("type") in TEXTS]
-    elif not calls and ("type" in message or isinstance(content, str) or any(PARTS.match(part) for part in parts)):
+    elif not calls and (is_item or isinstance(content, str)):
         return items(own_item(message))
     said = text_of(content)
     spoken = [{"role": message["role"], "content": said}] if said or not calls else []
     return items(*spoken, *(call_item(message["id"], at, call) for at, call in enumerate(calls or ())))
+
+
+def _file_of(part: Any) -> dict[str, Any] | None:
+    """A picture or file of any client as a part of Responses. A stored file keeps its id; see `with_files`."""
+    if file := stored_file(part):
+        return {"type": "input_file", "file_id": file.id, "filename": file.name}
+    if not isinstance(part, dict) or part.get("type") not in FILES:
+        return None
+    if part["type"].startswith("input_") and not part.keys() & {"image", "file"}:
+        return part
+    inner = next((one for key in ("image_url", "file", "source") if isinstance(one := part.get(key), dict)), part)
+    value = next((one for key in FILE_VALUES if isinstance(one := inner.get(key), str)), "")
+    media_type = next((one for key in MEDIA_TYPES if isinstance(one := inner.get(key), str)), "")
+    url = f"data:{media_type};base64,{value}" if value and media_type and ":" not in value else value
+    if url.startswith("data:image/"):
+        return {"type": "input_image", "image_url": url, "detail": "auto"}
+    if url.startswith("data:"):
+        return {"type": "input_file", "file_data": url, "filename": str(inner.get("filename") or "file")}
+    return {"type": "input_text", "text": f"[file {url}".strip() + "]"}  # a model's server would fetch a link
+
+
+def _words_of(part: Any) -> dict[str, Any] | None:
+    is_text = isinstance(part, dict) and part.get("type") in TEXTS and isinstance(part.get("text"), str)
+    return {"type": "input_text", "text": part["text"]} if is_text else None
+
+
+def with_files(calls: SessionCalls, found: Iterable[Any]) -> Steps[None]:
+    """Puts the stored files into a user's items that were just read."""
+    contents = (item.get("content") for item in found if item.get("role") == "user")
+    places = [
+        (content, at, file)
+        for content in contents
+        if isinstance(content, list)
+        for at, part in enumerate(content)
+        if (file := stored_file(part))
+    ]
+    parts = yield from parts_for(calls, "responses", [file for _, _, file in places])
+    for (content, at, _), part in zip(places, parts, strict=True):
+        content[at] = part
 
 
 def items(*found: dict[str, Any]) -> list[TResponseInputItem]:

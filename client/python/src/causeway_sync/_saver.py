@@ -6,6 +6,7 @@ import secrets
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from collections.abc import Set as AbstractSet
 from copy import deepcopy
+from dataclasses import replace
 from typing import Any, NamedTuple, cast
 
 from langchain_core.runnables import RunnableConfig
@@ -26,6 +27,7 @@ from ._homes import MISSING
 from ._session import SessionCalls
 from ._threads import approvals, deltas, edits
 from ._threads.archive import INTERRUPT, RESUME, Entry, Foreign, Place, place_of, text_of
+from ._threads.attachments import insert_files, without_files
 from ._threads.link import Link, log
 from ._threads.merge import Rules
 from ._threads.messages import name_of
@@ -33,6 +35,7 @@ from ._threads.publishing import at_rest
 from ._threads.reader import BEGINNING, READ, Reader, config_of
 from ._threads.run import ASK_AGAIN, SEEN, run_of
 from ._threads.start import Start, View
+from ._threads.takeover import refuse_run
 from ._threads.thread import Draft, Thread
 from ._threads.values import Values
 from ._threads.writer import Task, Writer
@@ -72,6 +75,9 @@ class SaverSteps:
     def get(self, config: RunnableConfig, caller: Start | View | None) -> Steps[CheckpointTuple | None]:
         (ns, id), travels = _place(config), False
         yield from self.link.refresh()
+        asks = isinstance(caller, Start) and not caller.resumes and not ns and self.rules.messages
+        if asks and self.thread.taken_over and not run_of(config).serving:  # `serve` heeds takeovers itself
+            yield from refuse_run(self.link, self.rules, cast(Start, caller).input)
         if not ns and (not id or id in [head["id"] for head in self.reader.heads()[:1]]):
             found = yield from self._latest(config, caller)
             self.thread.visited.pop(found.checkpoint["id"] if found else "", None)
@@ -93,6 +99,8 @@ class SaverSteps:
             origin = self.thread.archive.checkpoints.get(("", found.checkpoint["id"])) if found else None
             run = run_of({"configurable": config["configurable"] | (found.config["configurable"] if found else {})})
             yield from self.link.reading(lambda: approvals.check_resume(self.reader, origin, decisions, run))
+        if found and not isinstance(caller, View):
+            yield from insert_files(self.link.home, [found.checkpoint["channel_values"], found.pending_writes])
         return found
 
     def _check_edits(self, found: CheckpointTuple, caller: Start | View | None, travels: bool) -> None:
@@ -150,7 +158,9 @@ class SaverSteps:
         if note:  # the state is that of a checkpoint which the next run will store
             entry = {**entry, **note, "id": "", "parent": entry["id"], "reading": True}
             entry.update(merged=note.get("merged", []), woven=note.get("woven", []))
-        return {channel: deltas.history(self.values, entry, channel, self.rules.messages) for channel in channels}
+        found = {channel: deltas.history(self.values, entry, channel, self.rules.messages) for channel in channels}
+        yield from insert_files(self.link.home, found)
+        return found
 
     def branches(self, config: RunnableConfig) -> Steps[list[CheckpointTuple]]:
         yield from self._read_all()
@@ -189,6 +199,7 @@ class SaverSteps:
         self, config: RunnableConfig, checkpoint: Checkpoint, metadata: CheckpointMetadata, changed: ChannelVersions
     ) -> Steps[RunnableConfig]:
         (ns, parent), id, link = _place(config), checkpoint["id"], self.link
+        checkpoint = {**checkpoint, "channel_values": without_files(checkpoint["channel_values"])}
         fork = self.thread.visited.pop(parent or "", None)
         if not fork and not ns and metadata.get("source") == "fork" and (ns, parent) in self.thread.archive.continued:
             fork = self.reader.visit()
@@ -226,6 +237,7 @@ class SaverSteps:
         ns, id = _place(config)
         if not id:
             raise ValueError("config has no checkpoint_id")
+        task = replace(task, writes=without_files(task.writes))
         waiting, written = run_of(config).note.get("waiting"), {channel for channel, _ in task.writes}
         if waiting and (written == {INTERRUPT} or (RESUME in written and task.id == NO_TASK)):
             raise AmbiguousResume(self.link.home.id, waiting)

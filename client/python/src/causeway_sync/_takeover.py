@@ -9,6 +9,7 @@ from datetime import datetime
 from typing import Any
 
 from ._core import NotDurable, Steps
+from ._errors import Problem
 from ._session import SessionCalls
 from ._types import Document, Message
 from ._waiting import list_handoff
@@ -39,6 +40,13 @@ def takeovers(document: Document) -> list[dict[str, str]]:
 def taken_over(document: Document) -> Mapping[str, str] | None:
     """Who has taken the conversation over (``by``) and since when (``from``), or None while agents answer."""
     return next((one for one in reversed(takeovers(document)) if "until" not in one), None)
+
+
+def refuse_answer(calls: SessionCalls, document: Document) -> Steps[None]:
+    """Raises ``taken_over``, and lists the session as waiting. An adapter calls it when the question is stored."""
+    yield from list_handoff(calls, bool(taken_over(document)), document)
+    title = "a person has taken over the conversation, so no model answers"
+    raise Problem(409, {"code": "taken_over", "title": title})
 
 
 def stops(document: Document, began: Document, answer: str) -> bool:

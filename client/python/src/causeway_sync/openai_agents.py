@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 from itertools import dropwhile
-from typing import Any
+from typing import Any, TypeVar
 
 from agents.items import TResponseInputItem
 from agents.memory.session_settings import SessionSettings, coerce_session_settings, resolve_session_limit
@@ -13,12 +13,14 @@ from ._async_client import AsyncClient
 from ._both import Both
 from ._client import Client
 from ._compaction import Known, Stored, kept
-from ._core import Steps, T
+from ._core import Steps
 from ._errors import Problem
 from ._history import View, forget, read
 from ._homes import MISSING, Home, Homes
-from ._items import Form, is_further, is_question, to_item, to_message
+from ._items import Form, is_further, is_question, to_item, to_message, with_files
 from ._replace import MOST_MESSAGES, append_messages, replace_messages
+from ._takeover import refuse_answer, taken_over
+from ._turn import is_serving
 
 LABELS = {"kind": "openai-agents"}
 ITEMS_WITH_IDS = View(True, lambda message: [(message["id"], item) for item in to_item(message)])
@@ -30,6 +32,7 @@ NO_COMPACTION = ("upgrade_pending", "batch_too_large")
 NOT_AS_IT_IS = ("invalid_body", "unknown_field", "role_not_allowed", "tool_call_unknown", "tool_call_answered")
 
 Write = Callable[[list[dict[str, Any]]], Steps[Any]]
+Row = TypeVar("Row", bound=tuple[Any, ...])  # of a view: the id of a message first, then its item or items
 
 
 class CausewaySession:
@@ -74,9 +77,21 @@ class CausewaySession:
         return await self._both.run_async(self._get(limit))
 
     async def add_items(self, items: list[TResponseInputItem]) -> None:
-        """Adds items: all or none, unless they are larger than a request to a node may be."""
+        """Adds items: all or none, unless they are larger than a request to a node may be.
+
+        During a takeover it stores a user's question and raises ``taken_over``, which ends a run before the model.
+        """
         if items:
             await self._both.run_async(self._add([dict(item) for item in items]))
+            if dict(items[-1]).get("role") == "user":
+                await self._both.run_async(self._heed_takeover([]))
+
+    async def check_takeover(
+        self, history: list[TResponseInputItem], new_items: list[TResponseInputItem]
+    ) -> list[TResponseInputItem]:
+        """A ``session_input_callback`` that also ends a run without a question during a takeover."""
+        await self._both.run_async(self._heed_takeover([dict(item) for item in new_items]))
+        return history + new_items
 
     async def replace_items(self, items: list[TResponseInputItem]) -> None:
         """Replaces the history in one commit. What others have added since this object read it stays."""
@@ -109,6 +124,22 @@ class CausewaySession:
         """Deletes the history. What is written at other sites at the same time stays."""
         await self._both.run_async(self._clear())
 
+    def _heed_takeover(self, unstored: list[dict[str, Any]]) -> Steps[None]:
+        """If a person has the conversation, it stores a run's input and raises. `serve` heeds takeovers itself."""
+        if is_serving():
+            return
+        calls = yield from self._home.locate()
+        try:
+            document = yield from calls.marked_document()
+        except Problem as problem:
+            if problem.code in MISSING:
+                return
+            raise
+        if taken_over(document):
+            if unstored:
+                yield from self._add(unstored)
+            yield from refuse_answer(calls, document)
+
     def _get(self, limit: int | None) -> Steps[list[TResponseInputItem]]:
         found, lack = yield from self._read(ITEMS_WITH_IDS, limit)
         earlier = (self._known or Known(partial=True)) if len(found) == limit else Known()
@@ -117,15 +148,18 @@ class CausewaySession:
         self._found_erased, self._used = lack == "session_erased", True
         return [item for _, item in found]
 
-    def _read(self, view: View[T], limit: int | None) -> Steps[tuple[list[T], str]]:
+    def _read(self, view: View[Row], limit: int | None) -> Steps[tuple[list[Row], str]]:
         """The latest values, or none and the code that says why there is no session."""
         calls = yield from self._home.locate()
         try:
-            return (yield from read(calls, view, limit)), ""
+            found = yield from read(calls, view, limit)
         except Problem as problem:
             if problem.code in MISSING:
                 return [], problem.code
             raise
+        held = (one[1] for one in found)  # an item, or those of a message
+        yield from with_files(calls, (item for some in held for item in (some if isinstance(some, list) else [some])))
+        return found, ""
 
     def _pop(self) -> Steps[TResponseInputItem | None]:
         while True:

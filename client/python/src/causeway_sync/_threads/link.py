@@ -3,17 +3,19 @@
 from __future__ import annotations
 
 import logging
-import re
 import time
 from collections.abc import Callable, Mapping
 from dataclasses import replace
 from functools import cache
-from typing import Any
+from typing import Any, cast
 
 from .._core import Pause, Steps, T, backoff
 from .._errors import CausewayError, Problem
+from .._file_parts import FILE_ID
 from .._homes import MISSING, Home
 from .._session import SessionCalls, path_of
+from .._takeover import taken_over
+from .._types import Document
 from .._waiting import set_waiting
 from . import legacy
 from .archive import KEY, Lacking, Place, text_of
@@ -26,7 +28,6 @@ PAGE: dict[str, str | int] = {"limit": 1000, "brief": "true", "missing": "fail"}
 BATCH = 64, 1 << 20  # writes and characters
 MOVED = ("version_moved", "session_away", *MISSING)
 REFUSED = ("tool_call_unknown", "tool_call_answered", "scope_missing", "role_not_allowed")
-FILE_ID = re.compile(r"sha256-[0-9a-f]{64}")
 LABEL = "waiting.approval"
 CONTESTED = 60.0  # seconds for which a write is tried while others keep writing
 
@@ -93,6 +94,7 @@ class Link:
             patched = revised = False
             for change in page["changes"]:
                 patched |= KEY in (change.get("context") or {}) or LABEL in (change.get("labels") or {})
+                patched |= "takeovers" in (change.get("context") or {})
                 self._take(change.get("context"))
                 if message := as_first_named(change.get("message") or {}):
                     known = message["id"] in thread.conversation.lines or message["role"] in legacy.ROLES
@@ -137,6 +139,7 @@ class Link:
         thread = self.thread
         names = {name for key, name in self._take(document["context"]).items() if "-" not in key}
         thread.labelled = document["labels"].get(LABEL) == "yes"
+        thread.taken_over = bool(taken_over(cast(Document, document)))
         thread.slots = dict(document["context"].get(KEY) or {})
         for conflict in document["conflicts"]:  # one site has used a key again while another site removed the key
             if conflict["kind"] == "context" and conflict["path"].startswith(f"/{KEY}/"):

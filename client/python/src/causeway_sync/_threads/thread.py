@@ -58,6 +58,7 @@ class Thread:
         self.pruned: set[Place] = set()  # the deleted checkpoints that nodes were told to free
         self.live: set[str] = set()  # the entries of the latest state
         self.labelled = False  # the session has the label waiting.approval
+        self.taken_over = False  # by a person
         self.whole = False  # the history was read
         self.legacy: dict[str, Entry] = {}
         self.legacy_messages: list[str] = []

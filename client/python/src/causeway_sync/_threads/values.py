@@ -46,7 +46,7 @@ def as_message(value: Any) -> BaseMessage | None:
     return from_stored(value) if usual and value["role"] in ("user", "assistant", "system") and is_json(value) else None
 
 
-def _is_send(value: Any) -> bool:
+def is_send(value: Any) -> bool:
     return type(value).__name__ == "Send" and hasattr(value, "arg")  # the package langgraph is not a dependency
 
 
@@ -54,7 +54,7 @@ def _has_messages(value: Any, depth: int = 0) -> bool:
     if as_message(value):
         return True
     inner = value.values() if type(value) is dict else value if type(value) is list else ()
-    return depth < DEEPEST and any(_has_messages(one, depth + 1) for one in ([value.arg] if _is_send(value) else inner))
+    return depth < DEEPEST and any(_has_messages(one, depth + 1) for one in ([value.arg] if is_send(value) else inner))
 
 
 class Values:
@@ -78,7 +78,7 @@ class Values:
             return self.dump(value)
         if type(value) is list:
             return self.encode_list(value, [self.name(one) for one in value])
-        if _is_send(value):
+        if is_send(value):
             empty = copy(value)
             empty.arg = None
             return {"send": self.dump(empty), "arg": self.encode(value.arg)}
