@@ -1,10 +1,11 @@
 // Shows a page the pictures and files that other clients have stored. It is no part of what the package offers.
 
 import { textsIn } from "./adapter.js";
-import { inlineFile } from "./file-parts.js";
+import { inlineFile, storedFile } from "./file-parts.js";
 
-/** The parts with pictures and files in a user's message that another client wrote. */
-export const filesIn = ({ role, content, metadata }) => (!metadata?.ui && role === "user" && Array.isArray(content) ? content.filter(inlineFile) : []);
+/** The parts with stored or inline files in a user's message that another client wrote. Links are not among them. */
+export const filesIn = ({ role, content, metadata }) =>
+  (!metadata?.ui && role === "user" && Array.isArray(content) ? content.filter((part) => storedFile(part) || inlineFile(part)?.url) : []);
 
 /** Whether a part of a page's list stands for another client's file. saveChat does not write such a part over that file. */
 export const standsForFile = (part) => part?.providerMetadata?.causeway?.file === true;
