@@ -33,6 +33,8 @@ type WaitingSession struct {
 	Reasons []string          `json:"reasons"` // "handoff", "approval" or "failed"
 	Since   time.Time         `json:"since"`
 	Labels  map[string]string `json:"labels"`
+
+	Approvals []session.Approval `json:"approvals,omitempty"` // those without an outcome
 }
 
 // WaitingSessions lists the sessions that wait for a person, oldest first, in all spaces that the token may read.

@@ -7,8 +7,11 @@ package session
 
 import (
 	engine "github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/approvals"
 	"github.com/causeway-sync/causeway/internal/session/views"
 )
+
+type Approval = approvals.Approval
 
 // Change is one op as clients see it in a list of changes, or a stretch of
 // forgotten ones.

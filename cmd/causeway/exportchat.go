@@ -37,6 +37,11 @@ func (ex *exporter) fetchChat(ctx context.Context, d *session.Document) fetched 
 		return ex.failed(d.ID, err)
 	}
 	chat := chatfile.ChatOf(d, told, stored)
+	if chat != nil {
+		if chat.Approvals, err = readApprovals(ctx, ex.client.Session(ex.space, d.ID)); err != nil {
+			return ex.failed(d.ID, err)
+		}
+	}
 	return fetched{Conversation: chatfile.Conversation{ID: d.ID}, chat: chat, gone: chat == nil}
 }
 

@@ -17,6 +17,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/format/rawjson"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/approvals"
 )
 
 // writeFlags are the flags of commands that write.
@@ -322,6 +323,8 @@ func sessionList(ctx context.Context, args []string, std streams) error {
 type shownSession struct {
 	Session  session.Document  `json:"session"`
 	Messages []session.Message `json:"messages"`
+
+	Approvals []approvals.Approval `json:"approvals,omitempty"`
 }
 
 func sessionGet(ctx context.Context, args []string, std streams) error {
@@ -343,6 +346,9 @@ func sessionGet(ctx context.Context, args []string, std streams) error {
 			return err
 		}
 		shown.Messages = append(shown.Messages, m)
+	}
+	if shown.Approvals, err = readApprovals(ctx, s); err != nil {
+		return err
 	}
 	if *asJSON {
 		return printJSON(std.out, shown)

@@ -74,6 +74,11 @@ func (s *shownSession) print(out io.Writer) error {
 			return err
 		}
 	}
+	for i := range s.Approvals {
+		if err := printApproval(out, &s.Approvals[i]); err != nil {
+			return err
+		}
+	}
 	return nil
 }
 

@@ -32,6 +32,9 @@ func (s ApprovalStep) Closes() bool { return s == StepRan || s == StepRefused ||
 // that claim for one of the call itself.
 const ApprovalCallPrefix = "approval:"
 
+// MaxApprovalBytes bounds [RecordApproval.Details]. It leaves room for the [AskerMember].
+const MaxApprovalBytes = MaxMessageBytes - 128
+
 // RecordApproval adds a step to the approval of a tool call. It writes nothing if the approval has that step.
 type RecordApproval struct {
 	Step    ApprovalStep
@@ -58,8 +61,8 @@ func (do *RecordApproval) check() error {
 		return fmt.Errorf("message %.140q: %w", do.Message, ErrInvalid)
 	case len(do.Details) == 0 || do.Details[0] != '{':
 		return fmt.Errorf("the details of an approval are no object: %w", ErrInvalid)
-	case len(do.Details) > MaxMessageBytes:
-		return &LimitError{Err: ErrTooBig, What: "arguments", Got: len(do.Details), Max: MaxMessageBytes}
+	case len(do.Details) > MaxApprovalBytes:
+		return &LimitError{Err: ErrTooBig, What: "arguments", Got: len(do.Details), Max: MaxApprovalBytes}
 	}
 	return checkWritten("approval", part{"arguments", do.Details})
 }

@@ -26,6 +26,7 @@ type Head struct {
 	HasTexts     bool
 	HasStubs     bool
 	HasTools     bool
+	SingleClaims bool // no tool call has two claims; known only in a session with approvals
 	HasHearsay   bool // there may be something for package copies to settle
 	HasHoles     bool // ops were applied without their causes; see [merge.Holes]
 	Unnamed      bool // there is no RecMessage record; false if an earlier release wrote the head

@@ -47,9 +47,10 @@ const (
 	headListing    = 1 << 29
 	headDefaults   = 1 << 34
 
-	headHearsay     = 1 << 40
-	headOnItsWay    = 1 << 41
-	headOnlySettled = 1 << 42
+	headHearsay      = 1 << 40
+	headOnItsWay     = 1 << 41
+	headOnlySettled  = 1 << 42
+	headSingleClaims = 1 << 43
 )
 
 // Append appends the stored form of the head to b.
@@ -163,6 +164,7 @@ func (m *Head) flags() uint64 {
 	set(headRemovals, m.HasRemovals())
 	set(headOnItsWay, m.Removals.Kind == RemovalOnItsWay)
 	set(headOnlySettled, m.Removals.Kind == OnlySettled)
+	set(headSingleClaims, m.SingleClaims)
 	set(headHearsay, m.HasHearsay)
 	set(headLasting, m.Lasting != 0)
 	set(headBesideKeys, m.BesideKeys)
@@ -208,6 +210,7 @@ func DecodeHead(key, b []byte) (*Head, error) {
 	}
 	m.HasStubs = version == headVersionStubs
 	m.HasHearsay = flags&headHearsay != 0
+	m.SingleClaims = flags&headSingleClaims != 0
 	m.Vector = p.Vector()
 	m.Firsts = make([]uint64, 0, m.Vector.Len()+1)
 	for range m.Vector.Len() {

@@ -10,6 +10,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/format/rawjson"
 	"github.com/causeway-sync/causeway/internal/format/responses"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/approvals"
 	"github.com/causeway-sync/causeway/internal/session/said"
 )
 
@@ -18,6 +19,8 @@ type Chat struct {
 	ID       string            `json:"id"`
 	Messages []ChatMessage     `json:"messages"`
 	Tools    []json.RawMessage `json:"tools,omitempty"`
+
+	Approvals []approvals.Approval `json:"approvals,omitempty"` // Messages has the calls as they were proposed
 }
 
 // ChatMessage is a message of chat completions.

@@ -84,7 +84,7 @@ func (w *Writer) Pack(cmd session.Command) (_ session.Command, err error) {
 		p.fit("result", session.MaxMessageBytes, large.Part{JSON: &do.Result})
 		cmd.Do = do
 	case session.RecordApproval:
-		p.fit("arguments", session.MaxMessageBytes, large.Part{JSON: &do.Details, Object: true})
+		p.fit("arguments", session.MaxApprovalBytes, large.Part{JSON: &do.Details, Object: true})
 		cmd.Do = do
 	case session.Import:
 		do.Messages, do.Changes = slices.Clone(do.Messages), slices.Clone(do.Changes)

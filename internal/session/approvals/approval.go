@@ -35,27 +35,26 @@ type Approval struct {
 	OtherOutcomes []*Outcome      `json:"other_outcomes,omitempty" doc:"those that differ from outcome"`
 	Redacted      bool            `json:"redacted,omitempty" doc:"a redaction of the message has removed arguments, question and reasons, and has closed the approval"`
 
-	// Last names the claim of the latest step, which the next step takes over.
-	Last string `json:"-"`
+	last string // names the claim of the latest step
 }
 
 // Decision is a person's answer to an [Approval].
 type Decision struct {
-	Verdict   session.ApprovalStep `json:"verdict" enum:"approve,change,refuse"`
-	Arguments json.RawMessage      `json:"arguments,omitempty" doc:"with change: what is to be run"`
-	Reason    json.RawMessage      `json:"reason,omitempty" doc:"a string"`
-	By        string               `json:"by,omitempty" doc:"the actor of the request, or else the subject of its token"`
-	Subject   string               `json:"subject,omitempty" doc:"of the token, where it let the client write under another name"`
-	At        time.Time            `json:"at"`
-	Node      string               `json:"node"`
+	Verdict   string          `json:"verdict" enum:"approve,change,refuse"`
+	Arguments json.RawMessage `json:"arguments,omitempty" doc:"with change: what is to be run"`
+	Reason    json.RawMessage `json:"reason,omitempty" doc:"a string"`
+	By        string          `json:"by,omitempty" doc:"the actor of the request, or else the subject of its token"`
+	Subject   string          `json:"subject,omitempty" doc:"of the token, where it let the client write under another name"`
+	At        time.Time       `json:"at"`
+	Node      string          `json:"node"`
 }
 
 // Outcome says how an [Approval] ended.
 type Outcome struct {
-	State     session.ApprovalStep `json:"state" enum:"ran,refused,dropped"`
-	Arguments json.RawMessage      `json:"arguments,omitempty" doc:"what was run"`
-	At        time.Time            `json:"at,omitzero" doc:"absent if a redaction has dropped the approval"`
-	Node      string               `json:"node,omitempty"`
+	State     string          `json:"state" enum:"ran,refused,dropped"`
+	Arguments json.RawMessage `json:"arguments,omitempty" doc:"what was run"`
+	At        time.Time       `json:"at,omitzero" doc:"absent if a redaction has dropped the approval"`
+	Node      string          `json:"node,omitempty"`
 }
 
 // Details is [session.RecordApproval.Details].
@@ -110,7 +109,7 @@ func (a *Approval) take(c *session.CopiedChange, result json.RawMessage) {
 	if json.Unmarshal(result, &d) != nil || d == nil { // nobody may approve or run what cannot be read
 		a.Redacted, d = true, &Details{}
 	}
-	a.Last = c.Op
+	a.last = c.Op
 	switch step := session.ApprovalStep(c.Tool.By); {
 	case step == session.StepAsk && a.Call == "":
 		a.Call, a.Message = strings.TrimPrefix(c.Tool.Call, session.ApprovalCallPrefix), session.CallerOf(c.Tool.Key)
@@ -119,13 +118,13 @@ func (a *Approval) take(c *session.CopiedChange, result json.RawMessage) {
 		repeats := func(old *Decision) bool { return old.By == c.Actor && old.Says(step, d.Arguments) }
 		if !slices.ContainsFunc(a.Decisions, repeats) {
 			a.Decisions = append(a.Decisions, &Decision{
-				Verdict: step, Arguments: d.Arguments, Reason: d.Reason, By: c.Actor, Subject: c.Subject, At: c.At, Node: nodeOf(c.Op),
+				Verdict: string(step), Arguments: d.Arguments, Reason: d.Reason, By: c.Actor, Subject: c.Subject, At: c.At, Node: nodeOf(c.Op),
 			})
 		}
 	case step.Closes():
-		repeats := func(old *Outcome) bool { return old.State == step && sameJSON(old.Arguments, d.Arguments) }
+		repeats := func(old *Outcome) bool { return old.State == string(step) && sameJSON(old.Arguments, d.Arguments) }
 		if !slices.ContainsFunc(a.OtherOutcomes, repeats) {
-			a.OtherOutcomes = append(a.OtherOutcomes, &Outcome{State: step, Arguments: d.Arguments, At: c.At, Node: nodeOf(c.Op)})
+			a.OtherOutcomes = append(a.OtherOutcomes, &Outcome{State: string(step), Arguments: d.Arguments, At: c.At, Node: nodeOf(c.Op)})
 		}
 	}
 }
@@ -134,15 +133,15 @@ func (a *Approval) take(c *session.CopiedChange, result json.RawMessage) {
 func (a *Approval) conclude() {
 	a.Status = Waiting
 	if len(a.Decisions) > 0 {
-		refusal := slices.IndexFunc(a.Decisions, func(d *Decision) bool { return d.Verdict == session.StepRefuse })
+		refusal := slices.IndexFunc(a.Decisions, func(d *Decision) bool { return d.Verdict == string(session.StepRefuse) })
 		a.Status, a.Decision = Decided, a.Decisions[max(refusal, 0)]
 	}
 	if len(a.OtherOutcomes) > 0 {
-		run := max(slices.IndexFunc(a.OtherOutcomes, func(o *Outcome) bool { return o.State == session.StepRan }), 0)
+		run := max(slices.IndexFunc(a.OtherOutcomes, func(o *Outcome) bool { return o.State == string(session.StepRan) }), 0)
 		a.Status, a.Outcome = Closed, a.OtherOutcomes[run]
 		a.OtherOutcomes = slices.Delete(a.OtherOutcomes, run, run+1)
 	} else if a.Redacted {
-		a.Status, a.Outcome = Closed, &Outcome{State: session.StepDropped}
+		a.Status, a.Outcome = Closed, &Outcome{State: string(session.StepDropped)}
 	}
 }
 
@@ -162,7 +161,7 @@ func (a *Approval) Texts() []*json.RawMessage {
 
 // Says reports whether the decision has this verdict and these arguments.
 func (d *Decision) Says(verdict session.ApprovalStep, arguments []byte) bool {
-	return d.Verdict == verdict && sameJSON(d.Arguments, arguments)
+	return d.Verdict == string(verdict) && sameJSON(d.Arguments, arguments)
 }
 
 // sameJSON compares two values, either of which may be absent. It ignores the order of members.

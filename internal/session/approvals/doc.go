@@ -1,5 +1,5 @@
 // Package approvals reads the record of approvals: what a model proposed, who decided what and when, and what was run.
-// Package author writes the record, and docs/develop/approvals.md describes it for users.
+// Package author writes the record, and docs/reference/approvals.md describes it for users.
 //
 // The record lies in the ledger of claims, under a [session.ApprovalKey]. Each step is a claim and its completion:
 //

@@ -14,7 +14,7 @@ import (
 type Record struct {
 	src     *session.Source
 	ledgers map[string]session.Ledger
-	claims  map[string]vclock.Dot // by [Approval.Last]; imported ops keep their first names
+	claims  map[string]vclock.Dot // by name; imported ops keep their first names
 }
 
 // Read returns the record of a session. It reads no op.
@@ -115,8 +115,8 @@ func (rec *Record) Find(call, message string) (*Approval, error) {
 	return latest(rec.collect(func(key string, _ session.Ledger) bool { return strings.HasSuffix(key, wanted) }))
 }
 
-// LastClaim returns the claim of the latest step of an approval that the record has returned.
-func (rec *Record) LastClaim(a *Approval) vclock.Dot { return rec.claims[a.Last] }
+// LastClaim returns the claim of the latest step of an approval that the record has returned. The next step takes it over.
+func (rec *Record) LastClaim(a *Approval) vclock.Dot { return rec.claims[a.last] }
 
 // Wrote reports whether an op directly follows a request in its feed, as the label does that the request sets.
 func (rec *Record) Wrote(op vclock.Dot) bool {

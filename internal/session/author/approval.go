@@ -56,6 +56,9 @@ func (w *author) askApproval(rec *approvals.Record, do session.RecordApproval) (
 	if do.Message, err = w.messageOfApproval(do.Message); err != nil {
 		return nil, err
 	}
+	if do.Details, err = w.withAsker(do.Details, do.Message); err != nil {
+		return nil, err
+	}
 	label, err := w.patchLabels(waiting.Approval.Patch())
 	return append(stepBodies(&do, session.Claim{Key: session.ApprovalKey(do.Message, do.Call), Tool: do.Tool}), label...), err
 }
@@ -75,6 +78,30 @@ func (w *author) messageOfApproval(named string) (string, error) {
 		return "", nil
 	}
 	return last, err
+}
+
+// withAsker adds the asker of a message to the details of a request. An erasure of her turns then finds the approval, even if
+// a compaction has removed the message.
+func (w *author) withAsker(details []byte, message string) ([]byte, error) {
+	if message == "" {
+		return details, nil
+	}
+	at, ok, err := session.LocateMessage(w.Tx, w.Cmd.Space, w.Cmd.Session, w.Head, message)
+	if !ok || err != nil {
+		return details, err
+	}
+	op, _, err := session.OpAt(w.Tx, w.Cmd.Space, at.Puts[0])
+	put, _ := op.Body.(session.Put)
+	tag := session.AskerOf(put.Metadata)
+	if err != nil || len(tag) != len(session.AskerTag("")) {
+		return details, err
+	}
+	var members map[string]json.RawMessage
+	if err := json.Unmarshal(details, &members); err != nil {
+		return nil, fmt.Errorf("approval: %w: %w", err, session.ErrInvalid)
+	}
+	members[session.AskerMember] = session.MustEncode(tag)
+	return session.MustEncode(members), nil
 }
 
 func (w *author) decideApproval(rec *approvals.Record, a *approvals.Approval, do *session.RecordApproval) ([]session.Body, error) {
@@ -102,7 +129,7 @@ func (w *author) decideApproval(rec *approvals.Record, a *approvals.Approval, do
 // approval is open.
 func (w *author) closeApproval(rec *approvals.Record, a *approvals.Approval, do session.RecordApproval) ([]session.Body, error) {
 	stored := a.Outcome != nil && !a.Outcome.At.IsZero() // a redaction closes an approval without an op
-	if stored && (do.Step != session.StepRan || a.Outcome.State == session.StepRan) {
+	if stored && (do.Step != session.StepRan || a.Outcome.State == string(session.StepRan)) {
 		w.found = rec.LastClaim(a)
 		return nil, nil
 	}
@@ -111,7 +138,7 @@ func (w *author) closeApproval(rec *approvals.Record, a *approvals.Approval, do 
 	}
 	bodies := stepBodies(&do, session.Claim{Key: session.ApprovalKey(a.Message, a.Call), Over: rec.LastClaim(a)})
 	open, err := rec.Open()
-	isOther := func(other approvals.Approval) bool { return other.Last != a.Last }
+	isOther := func(other approvals.Approval) bool { return other.Call != a.Call || other.Message != a.Message }
 	if err != nil || slices.ContainsFunc(open, isOther) || !waiting.Approval.In(w.Head.AllLabels()) {
 		return bodies, err
 	}
@@ -123,4 +150,27 @@ func (w *author) closeApproval(rec *approvals.Record, a *approvals.Approval, do 
 func stepBodies(do *session.RecordApproval, claim session.Claim) []session.Body {
 	claim.By, claim.Call = string(do.Step), session.ApprovalCallPrefix+do.Call
 	return []session.Body{claim, session.Complete{Result: do.Details}}
+}
+
+// endedWaits returns the keys of the waiting labels that go with the removals of a clearing. Takeovers and questions always go.
+// An approval stays if a rewritten history keeps its message.
+func (c *clearing) endedWaits(removals []session.Body) ([]string, error) {
+	keys := waiting.Keys(c.Head.AllLabels())
+	var kept []string
+	for _, body := range removals {
+		x, _ := body.(session.Remove)
+		kept = append(kept, x.Keep...)
+	}
+	if len(keys) == 0 || len(kept) == 0 {
+		return keys, nil
+	}
+	rec, err := approvals.Read(&c.Source)
+	if err != nil {
+		return nil, err
+	}
+	open, err := rec.Open()
+	if slices.ContainsFunc(open, func(a approvals.Approval) bool { return slices.Contains(kept, a.Message) }) {
+		keys = slices.DeleteFunc(keys, session.Among(waiting.Approval.Removal().Remove))
+	}
+	return keys, err
 }

@@ -212,6 +212,9 @@ func (p *pass) next() error {
 		op, err := src.OpInSlot(p.slot)
 		labels, _, _ := session.LabelsOf(op.Body)
 		p.others = p.others || p.departure.NamesOther(labels)
+		if _, completes := op.Body.(session.Complete); completes && err == nil && src.Head.HasRemovals() {
+			return p.takeApproval(op.Dot)
+		}
 		return err
 	}
 	op, _, err := session.OpAt(src.Reader, src.Space, entry.Shown)
@@ -243,6 +246,38 @@ func (p *pass) next() error {
 		if spared, err := p.spares(&op, tag); spared || err != nil {
 			return err
 		}
+	}
+	p.redactions, p.taken = append(p.redactions, session.Redact{Message: id}), tag
+	return nil
+}
+
+// takeApproval adds a redaction if an op asks for an approval in a turn that a request covers, and a compaction has removed the
+// message. The approval outlasts a compaction, but not a redaction.
+func (p *pass) takeApproval(dot vclock.Dot) error {
+	src := p.src
+	op, _, err := session.OpAt(src.Reader, src.Space, dot)
+	if err == nil {
+		op, err = src.Remains(op)
+	}
+	done, completes := op.Body.(session.Complete)
+	if err != nil || !completes || op.Fate != session.Intact {
+		return err
+	}
+	claim, _, err := session.ClaimAt(src.Reader, src.Space, src.Session, op.Deps, done.Claim)
+	id := session.CallerOf(claim.Key)
+	if err != nil || id == "" || !session.IsApprovalKey(claim.Key) || claim.By != string(session.StepAsk) {
+		return err
+	}
+	if _, stored, err := session.LocateMessage(src.Reader, src.Space, src.Session, src.Head, id); stored || err != nil {
+		return err
+	}
+	tag := session.AskerOf(done.Result)
+	if p.hers(tag) {
+		if spared, err := p.spares(&op, tag); spared || err != nil {
+			return err
+		}
+	} else if tag != "" || !p.departure.First || p.others {
+		return nil
 	}
 	p.redactions, p.taken = append(p.redactions, session.Redact{Message: id}), tag
 	return nil

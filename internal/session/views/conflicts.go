@@ -194,7 +194,7 @@ func hasValue(c *session.Conflict, v session.Variant) bool {
 
 // toolConflicts lists the tool calls that more than one holds a claim of.
 func toolConflicts(r session.Reader, space, sessionID string, m *session.Head) ([]session.Conflict, error) {
-	if !m.HasTools {
+	if !m.HasTools || m.SingleClaims {
 		return nil, nil
 	}
 	ledgers, err := session.ScanNamed(r, space, sessionID, session.RecTool, session.LedgerDecoder)

@@ -182,8 +182,8 @@ func (p *Page) add(src *session.Source) (err error) {
 }
 
 // openApprovals returns the open approvals of a session that has their label. settled says that the label has outlasted its
-// approvals: two sites have each closed one of two, or a redaction or a clearing has ended them. A label that a client has set
-// itself is settled only by a clearing.
+// approvals: two sites have each closed one of two, or a redaction has closed the last one. A label that a client has set itself is
+// never settled.
 func openApprovals(src *session.Source) (open []approvals.Approval, settled bool, _ error) {
 	rec, err := approvals.Read(src)
 	if err != nil {
@@ -192,12 +192,8 @@ func openApprovals(src *session.Source) (open []approvals.Approval, settled bool
 	if open, err = rec.Open(); len(open) > 0 || err != nil {
 		return open, false, err
 	}
-	cleared, err := src.Cleared()
-	if err != nil {
-		return nil, false, err
-	}
 	for _, write := range Approval.ranks(src.Head) {
-		if !rec.Wrote(write.Dot) && !cleared.Reset.Covers(write.Dot) {
+		if !rec.Wrote(write.Dot) {
 			return nil, false, nil
 		}
 	}

@@ -28,6 +28,7 @@ package session
 
 import (
 	engine "github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/approvals"
 	"github.com/causeway-sync/causeway/internal/session/views"
 )
 `
@@ -75,7 +76,7 @@ var typeDoc = regexp.MustCompile(`(?ms)^(type \w+ struct \{.*?^\})\n(.*?)(^func 
 func documentedAlias(t *testing.T, o *types.TypeName) string {
 	t.Helper()
 	folder := strings.TrimPrefix(o.Pkg().Path(), modulePrefix)
-	local := map[string]string{"internal/session": "engine", "internal/session/views": "views"}[folder]
+	local := map[string]string{"internal/session": "engine", "internal/session/views": "views", "internal/session/approvals": "approvals"}[folder]
 	parts := typeDoc.FindStringSubmatch(string(run(t, need.Repository(t), "go", "doc", "-all", "./"+folder, o.Name())))
 	if local == "" || parts == nil {
 		t.Fatalf("the client uses %s.%s: define that type in a public package", folder, o.Name())
