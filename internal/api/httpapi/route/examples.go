@@ -29,6 +29,9 @@ edit-text {"edits": [{"pos": 0, "ins": "shelf 3"}]}
 undo-text {}
 claim-tool {"by": "agent-1"}
 complete-tool {"claim": "edge-1~k3x9a0qz.17", "result": "shelf 3"}
+ask-approval {"tool": "refund", "arguments": {"amount": 20}}
+decide-approval {"verdict": "change", "arguments": {"amount": 15}, "reason": "The box is missing."}
+close-approval {"state": "ran", "arguments": {"amount": 15}}
 say-signal {"kind": "typing", "ttl": "10s"}
 list-session-changes ?wait=30s
 list-space-changes ?limit=10
