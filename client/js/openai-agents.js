@@ -360,7 +360,7 @@ function itemsOfOthers(message) {
   return [{ type: "message", role, status: "completed", content: [{ type: "output_text", text }] }, ...items];
 }
 
-/** A part of another client's message as the SDK's parts. */
+/** @returns {object[]} a part of another client's message as the SDK's parts */
 function inputsOf(part) {
   const { url, mediaType, filename = "file", text } = inlineFile(part) ?? {};
   if (!url) return textsIn([{ type: part?.type, text: text ?? part?.text }]).map((words) => ({ type: "input_text", text: words }));
