@@ -2,8 +2,8 @@ import type { UIMessage, UIMessageChunk } from "ai";
 import type { Client, Opening } from "./causeway.js";
 
 export interface ChatStore<Message extends UIMessage = UIMessage> {
-  /** Gives the id of a new chat. */
-  createChat(): Promise<string>;
+  /** Gives the id of a new chat. The chat gets the labels, such as `user`, beside those of the store's `open`. */
+  createChat(options?: { labels?: Record<string, string> }): Promise<string>;
   /** A chat that is not there is empty. */
   loadChat(chatId: string): Promise<Message[]>;
   /**

@@ -7,6 +7,7 @@
 import { GONE, batches, codeOf, digest, textsIn } from "./adapter.js";
 import { Branches } from "./ai-sdk-branches.js";
 import { filesIn, standsForFile, uiPartsOf } from "./ai-sdk-files.js";
+import { withoutItemIds, withoutStaleIds } from "./ai-sdk-ids.js";
 import { callsIn, furthest, isOlder, mayLag, seenOf, withCallsOf } from "./ai-sdk-stale.js";
 import { publish, replay, resume } from "./ai-sdk-stream.js";
 import { Problem } from "./causeway.js";
@@ -27,9 +28,9 @@ const AFTER_ERASURE = "after_erasure"; // true in the context of a session that 
 export function chatStore(client, { open = {} } = {}) {
   const sessionOf = (chatId) => locate(client, textOfId(chatId), open), seen = seenOf(client);
 
-  async function createChat() {
+  async function createChat({ labels = undefined } = {}) {
     const id = crypto.randomUUID();
-    await (await sessionOf(id)).open(open);
+    await (await sessionOf(id)).open(labels ? { ...open, labels: { ...open.labels, ...labels } } : open);
     return id;
   }
 
@@ -38,7 +39,8 @@ export function chatStore(client, { open = {} } = {}) {
     const conflicts = all.some(mayLag) ? (await session.document({ missing: "mark" })).conflicts : [];
     const shown = new Branches(all).shown().filter(readable), withFiles = new Set(shown.filter((message) => filesIn(message).length));
     await insertFiles(client, session, [...withFiles]);
-    const messages = shown.map((message) => ({ ...uiMessageOf(furthest(message, conflicts)), ...(withFiles.has(message) && { parts: uiPartsOf(message.content) }) }));
+    const saved = shown.map((message) => ({ ...uiMessageOf(furthest(message, conflicts)), ...(withFiles.has(message) && { parts: uiPartsOf(message.content) }) }));
+    const messages = await withoutStaleIds(client, saved);
     seen.loaded(id, messages);
     return messages;
   }
@@ -196,7 +198,7 @@ function hidden(stored, wanted) {
 }
 
 /** What a page can change of a message. */
-const textOf = ({ parts, metadata = undefined }) => JSON.stringify([parts, metadata]);
+const textOf = ({ parts, metadata = undefined }) => JSON.stringify([withoutItemIds(parts), metadata]);
 
 /** @returns {Promise<any[]>} messages whose content and metadata have the SDK's form, or that of another client */
 async function read(client, session) {

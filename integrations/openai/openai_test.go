@@ -72,7 +72,7 @@ func program(t *testing.T, name string, args ...string) {
 	addSites(t, c, "tokens: {require: always}")
 	token := newToken(t, c, "erase:default ask:chat ask:responses ask:slow")
 	const source = "../../client/python/src"
-	reads := []string{".", "go", source + "/causeway_sync", source + "/causeway_sync/_threads"}
+	reads := []string{".", "go", source + "/causeway_sync", source + "/causeway_sync/_threads", "../../client/js"}
 	e2etest.ProgramAt(t, c, []string{"CAUSEWAY_TOKEN=" + token, "PYTHONPATH=" + source}, reads, name, args...)
 }
 

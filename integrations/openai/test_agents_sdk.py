@@ -2,12 +2,24 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import AsyncIterator
+from contextlib import nullcontext
 from typing import Any
+from urllib.request import Request, urlopen
 
 import pytest
 import pytest_asyncio
-from agents import Agent, OpenAIConversationsSession, OpenAIResponsesModel, Runner, function_tool
+from agents import (
+    Agent,
+    GuardrailFunctionOutput,
+    OpenAIConversationsSession,
+    OpenAIResponsesModel,
+    OutputGuardrail,
+    OutputGuardrailTripwireTriggered,
+    Runner,
+    function_tool,
+)
 from causeway_sync import AsyncClient
 from causeway_sync.openai_agents import CausewaySession
 from openai import AsyncOpenAI, OpenAI
@@ -74,3 +86,32 @@ async def test_our_adapter_continues_a_conversation(agent: Agent, conversation: 
         assert "seven" in last["content"][0]["text"]
         assert await session.pop_item() == last
         await second_turn(agent, session=session)
+
+
+@pytest.mark.parametrize("fails", [False, True])
+async def test_our_adapter_stores_a_conversation_once(agent: Agent, model: str, fails: bool) -> None:
+    person = f"patient{model}{fails}"
+    if fails:
+        agent.output_guardrails = [OutputGuardrail(lambda *_: GuardrailFunctionOutput(None, tripwire_triggered=True))]
+        agent.tools = []
+    async with AsyncClient(EDGES[0], token=TOKEN) as node:
+        session = CausewaySession(person, node, labels={"user": person})
+        for question in (f"I am {person}", "two"):
+            with pytest.raises(OutputGuardrailTripwireTriggered) if fails else nullcontext():
+                await Runner.run(agent, question, session=session)
+    assert {hit["session"] for hit in call("search", {"query": person})["hits"]} == {person}
+    assert listed(f"chain.copy_of={person}")
+    call("erasures", {"label": f"user={person}"})
+    assert not listed(f"chain.copy_of={person}")
+    assert call("search", {"query": person})["hits"] == []
+
+
+def call(path: str, body: dict[str, str] | None = None) -> Any:
+    data = json.dumps(body).encode() if body else None
+    headers = {"Authorization": f"Bearer {TOKEN}", "Content-Type": "application/json"}
+    with urlopen(Request(f"{EDGES[0]}/v1/spaces/default/{path}", data, headers)) as answer:
+        return json.load(answer)
+
+
+def listed(label: str) -> Any:
+    return call(f"sessions?label={label}")["sessions"]

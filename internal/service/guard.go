@@ -54,7 +54,11 @@ func (g *Guard) Write(ctx context.Context, cmd session.Command, level Durability
 	if err := g.authorize(ctx, &cmd); err != nil {
 		return Answer{}, err
 	}
-	return g.node.Write(ctx, cmd, level)
+	answer, err := g.node.Write(ctx, cmd, level)
+	if err == nil {
+		err = g.updateCopies(ctx, &cmd)
+	}
+	return answer, err
 }
 
 // WriteAll is [Service.WriteAll]. It checks all commands before it writes one.
@@ -67,7 +71,11 @@ func (g *Guard) WriteAll(ctx context.Context, cmds []session.Command, level Dura
 	if err := g.authorize(ctx, all...); err != nil {
 		return nil, err
 	}
-	return g.node.WriteAll(ctx, cmds, level)
+	answers, err := g.node.WriteAll(ctx, cmds, level)
+	for i := 0; i < len(cmds) && err == nil; i++ {
+		err = g.updateCopies(ctx, &cmds[i])
+	}
+	return answers, err
 }
 
 func (g *Guard) authorize(ctx context.Context, cmds ...*session.Command) error {

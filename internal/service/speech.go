@@ -43,12 +43,22 @@ func maySpeak(who *token.Claims, cmd *session.Command) error {
 		return maySay(who, modelapi.Assistant, "approval of a call")
 	case session.Import:
 		return mayImport(who, &do)
+	case session.OpenSession:
+		return mayOpenCopy(who, do.Labels)
 	case session.EditMessage, session.RedactMessage: // see mayChange
-	case session.OpenSession, session.Move, session.PatchContext, session.AdjustContext, session.EditText, session.SetExpiry,
+	case session.Move, session.PatchContext, session.AdjustContext, session.EditText, session.SetExpiry,
 		session.EraseSession, session.ClearLate, session.ClearSession, session.ExpireSession, session.CarryLate, session.Checkpoint,
 		session.PatchLabels, session.EraseLabel, session.EraseDue:
 	}
 	return nil
+}
+
+// mayOpenCopy refuses a customer the label of a working copy, which would keep her chain out of the staff's lists.
+func mayOpenCopy(who *token.Claims, labels map[string]string) error {
+	if labels[session.CopyLabel] == "" {
+		return nil
+	}
+	return maySay(who, modelapi.Assistant, "the label "+session.CopyLabel)
 }
 
 // maySay refuses a role.
@@ -142,6 +152,11 @@ func maySpeakFor(who *token.Claims, said *session.Said, where string) error {
 // mayImport refuses the roles and names of a copy that the token does not allow. A token with say imports nothing but
 // messages: changes could be of any role.
 func mayImport(who *token.Claims, do *session.Import) error {
+	if do.Open != nil {
+		if err := mayOpenCopy(who, do.Open.Labels); err != nil {
+			return err
+		}
+	}
 	for i := range do.Messages {
 		if err := maySayDraft(who, &do.Messages[i].Draft, fmt.Sprintf("messages[%d]", i)); err != nil {
 			return err

@@ -2,6 +2,9 @@ package openaiapi
 
 import (
 	"time"
+
+	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // Limits of the endpoint.
@@ -13,7 +16,7 @@ const (
 	MaxItems     = 4096             // in the input of one request, and in the output of one response
 	MaxValues    = 100_000          // in the JSON of one request
 	MaxPageItems = 100
-	MaxAliases   = 16 // further values of one label, such as the names of a person
+	MaxAliases   = session.MaxAliases
 
 	MediaBytes        = 4 << 20 // of the pictures and files of earlier turns in a fitted history, in base64
 	LastTwoMediaBytes = 8 << 20 // likewise, for the two newest of them
@@ -21,15 +24,16 @@ const (
 	LeastCharge       = 5000   // tokens that one request counts at least against a customer's quota
 	MaxCustomerOutput = 32_768 // tokens to which a customer can raise the output limit
 
-	ChainTTL  = 30 * 24 * time.Hour // idle time of a session that has responses but no conversation
-	RetryTime = 15 * time.Minute    // from the beginning of a turn, while a retry without a key gets that turn
-	Patience  = 5 * time.Second     // for an id that another node may have made
+	ChainTTL  = service.ChainTTL // idle time of a session that has responses but no conversation
+	RetryTime = 15 * time.Minute // from the beginning of a turn, while a retry without a key gets that turn
+	Patience  = 5 * time.Second  // for an id that another node may have made
 
-	DrainTime   = 25 * time.Second // for running answers, when the node stops
-	drainPoll   = 20 * time.Millisecond
-	lingerTime  = time.Second            // after the last of those answers
-	restartTime = 5 * time.Second        // that clients are told to allow from the end of the drain until the node is back
-	prepareTime = 500 * time.Millisecond // for which a turn may count among the writes in progress
+	DrainTime    = 25 * time.Second // for running answers, when the node stops
+	drainPoll    = 20 * time.Millisecond
+	lingerTime   = time.Second            // after the last of those answers
+	restartTime  = 5 * time.Second        // that clients are told to allow from the end of the drain until the node is back
+	questionTime = time.Minute            // from an adapter's write of a question until the request to the model
+	prepareTime  = 500 * time.Millisecond // for which a turn may count among the writes in progress
 
 	defaultPageItems = 20
 	keptShare        = 16              // finished runs together keep at most the memory budget divided by this
@@ -45,6 +49,7 @@ const (
 	messageBytes     = 512  // what a message that was read takes beside its texts
 	latestMessages   = 32   // in which the last turns of a session are looked for
 	recentChains     = 16   // of one user, that a resent history is compared with
+	recentQuestions  = 64   // sessions in which the question of a new chain is looked for
 	resentSpread     = 4    // stored messages that are read for each resent item: closing messages and other turns lie between them
 	repeatedBytes    = 256  // shorter instructions and tools are stored with each turn
 	placeTries       = 8    // to store a turn while others write to its session

@@ -11,6 +11,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 )
 
+const fingerprint = "system_fingerprint"
+
 // This file translates a response and its events for a client of Chat Completions.
 
 // Completion returns a finished response as a chat completion.
@@ -45,6 +47,9 @@ func Completion(response json.RawMessage) json.RawMessage {
 	completion := headOf(r, "chat.completion")
 	completion["choices"] = []object{{"index": 0, "message": message, "logprobs": chatLogprobs(logprobs...), "finish_reason": finishReason(r, calls != nil)}}
 	completion["usage"] = chatUsage(r)
+	if r[fingerprint] != nil {
+		completion[fingerprint] = r[fingerprint]
+	}
 	return encode(completion)
 }
 
@@ -155,7 +160,11 @@ func (c *Chunks) Of(event []byte) []byte {
 		return c.rest(at, item)
 	case "response.completed", "response.incomplete":
 		c.head["model"] = response["model"] // another one, after an answer anew
+		if response[fingerprint] != nil {
+			c.head[fingerprint] = response[fingerprint]
+		}
 		end := c.chunk(Fields{}, finishReason(response, len(c.calls) > 0))
+		delete(c.head, fingerprint) // LangChain joins the values of all chunks
 		if c.Usage {
 			c.head["choices"], c.head["usage"] = []any{}, chatUsage(response)
 			end = append(end, sent(c.head)...)

@@ -18,4 +18,4 @@ func RecentOf(n int) Recent { return Recent{fewer: recentSessions - n} }
 
 func (r *Recent) Len() int { return len(r.entries) }
 
-func (q *ListQuery) Matches(m *session.Head) bool { return q.matches(m) }
+func (q *ListQuery) Matches(m *session.Head) bool { return q.matches("", m) }

@@ -28,7 +28,7 @@ func labelled(r session.Reader, space string, q *ListQuery, after place, most in
 		if err != nil {
 			return nil, false, err
 		}
-		if !q.matches(m) {
+		if !q.matches(name, m) {
 			continue
 		}
 		if p := (place{Updated: m.Active(), Session: name, Head: m}); p.behind(after) {

@@ -37,6 +37,8 @@ type ListQuery struct {
 	Limit  int       // 0 or less: all
 	After  string    // the token from the previous page
 	ByName bool      // instead of by activity
+	// WithCopies lists working copies too, whatever the label; see [session.SelectsWorkingCopies].
+	WithCopies bool
 	// Skips bounds the work for a page. After so many sessions that do not match, the page ends with a next, even
 	// if it is empty. 0 is no bound.
 	Skips int
@@ -50,7 +52,7 @@ type ListQuery struct {
 }
 
 // matches reports whether a session passes the filters.
-func (q *ListQuery) matches(m *session.Head) bool {
+func (q *ListQuery) matches(id string, m *session.Head) bool {
 	if m == nil || !m.Visible() {
 		return false
 	}
@@ -58,6 +60,9 @@ func (q *ListQuery) matches(m *session.Head) bool {
 		return false
 	}
 	if state, _ := m.Life.Shown(); q.State != "" && q.State != state.String() {
+		return false
+	}
+	if !q.WithCopies && q.Name == "" && !session.SelectsWorkingCopies(q.Label) && session.IsChain(id) && m.ShownLabels()[session.CopyLabel] != "" {
 		return false
 	}
 	return q.Label == "" || session.HasLabel(m.ShownLabels(), q.Label)
@@ -167,7 +172,7 @@ func (page *listPage) addNamed() error {
 	if err != nil {
 		return err
 	}
-	return page.add(place{Session: id, Head: m}, page.q.matches(m))
+	return page.add(place{Session: id, Head: m}, page.q.matches(id, m))
 }
 
 // fillByName adds the sessions behind a name: all, or those of which something came since the vector in the token.
@@ -179,7 +184,7 @@ func (page *listPage) fillByName(after string) error {
 	held := page.last.held
 	for p, err := range sessions {
 		if err == nil {
-			err = page.add(p, page.q.matches(p.Head) && (held.IsEmpty() || !held.Includes(p.Head.Vector)))
+			err = page.add(p, page.q.matches(p.Session, p.Head) && (held.IsEmpty() || !held.Includes(p.Head.Vector)))
 		}
 		if err != nil || page.more {
 			return err
@@ -203,7 +208,7 @@ func (page *listPage) fillByActivity(after place) error {
 		if p.Updated.Time().Before(q.From) { // so are all behind it
 			break
 		}
-		if err := page.add(p, q.matches(p.Head)); err != nil || page.more {
+		if err := page.add(p, q.matches(p.Session, p.Head)); err != nil || page.more {
 			return err
 		}
 	}

@@ -50,7 +50,7 @@ func (t *Transcript) Session() string { return t.rd.Session }
 func (t *Transcript) Next() string { return t.at.token() }
 
 // Matches reports whether the session passes the filters of a list, other than its name.
-func (t *Transcript) Matches(q ListQuery) bool { return q.matches(t.rd.Head) }
+func (t *Transcript) Matches(q ListQuery) bool { return q.matches(t.rd.Session, t.rd.Head) }
 
 // Active is the time of the session's last activity.
 func (t *Transcript) Active() time.Time { return t.rd.Head.Active().Time() }
