@@ -28,6 +28,12 @@ function waitsAtEndpoint(messages) {
   return messages.slice(replied + 1).some(({ id }) => id.includes("_cw01"));
 }
 
+/** The question that led to a message: the last one of a user up to it, or else the message itself. */
+export function questionBefore(message, messages) {
+  const earlier = messages.slice(0, messages.findIndex(({ id }) => id === message) + 1 || undefined);
+  return earlier.findLast(({ role }) => role === "user") ?? earlier.at(-1);
+}
+
 /** A question from before `oldest` is overdue. */
 export function agendaOf(document, messages, oldest) {
   const agenda = {

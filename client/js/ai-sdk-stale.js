@@ -9,7 +9,7 @@ const STATES = ["input-streaming", "input-available", "approval-requested", "app
   "output-error", "output-available"];
 
 const stageOf = ({ state, preliminary }) => STATES.indexOf(state === "output-available" && preliminary ? "preliminary" : state);
-const hasResult = (call) => stageOf(call) >= STATES.indexOf("output-denied");
+export const hasResult = (call) => stageOf(call) >= STATES.indexOf("output-denied");
 
 /** The tool calls among parts, by a key. Some providers use an id again in each step. */
 export function callsIn(parts) {

@@ -1,4 +1,4 @@
-import type { UIMessage, UIMessageChunk } from "ai";
+import type { ToolSet, UIMessage, UIMessageChunk } from "ai";
 import type { Client, Opening } from "./causeway.js";
 
 export interface ChatStore<Message extends UIMessage = UIMessage> {
@@ -13,6 +13,27 @@ export interface ChatStore<Message extends UIMessage = UIMessage> {
   saveChat(chat: { chatId: string; messages: Message[] }): Promise<void>;
 }
 
+export interface Continuation {
+  chatId: string;
+  /** The tools that the model was given. */
+  tools: ToolSet;
+  /** The tools that wait for a claim which no other site can get. A cut-off site runs the others at once. */
+  claim?: string[];
+  /** ms after which a program that has begun a call counts as dead. Default: 10 minutes. */
+  patience?: number;
+  /** As for streamText. */
+  toolsContext?: Record<string, unknown>;
+  abortSignal?: AbortSignal;
+}
+
+export interface ChatApprovals<Message extends UIMessage = UIMessage> {
+  /**
+   * Runs the calls that staff have approved, stores results and refusals, and gives the list for the model's next call.
+   * It gives null if a decision or a claim is missing, another program has the call, a person has taken over, or the chat has gone on.
+   */
+  continueChat(options: Continuation): Promise<Message[] | null>;
+}
+
 export interface ChatStreams {
   /** Streams the text of an answer to all sites. Give it the stream of `consumeSseStream`. */
   streamChat(chat: { chatId: string; stream: ReadableStream<string> }): Promise<void>;
@@ -25,4 +46,4 @@ export interface ChatStreams {
 
 /** Keeps chats in the client's space, each as a session. With open, how the sessions are opened: a ttl, labels. */
 export declare function chatStore<Message extends UIMessage = UIMessage>(client: Client, options?: { open?: Opening }):
-  ChatStore<Message> & ChatStreams;
+  ChatStore<Message> & ChatStreams & ChatApprovals<Message>;

@@ -5,12 +5,13 @@
 // answer was asked for again, and ai-sdk-stale.js what is an older copy.
 
 import { GONE, batches, codeOf, digest, textsIn } from "./adapter.js";
+import { hasApprovals, recordApprovals, refuseDecided, runDecided } from "./ai-sdk-approvals.js";
 import { Branches } from "./ai-sdk-branches.js";
 import { filesIn, standsForFile, uiPartsOf } from "./ai-sdk-files.js";
 import { withoutItemIds, withoutStaleIds } from "./ai-sdk-ids.js";
 import { callsIn, furthest, isOlder, mayLag, seenOf, withCallsOf } from "./ai-sdk-stale.js";
 import { publish, replay, resume } from "./ai-sdk-stream.js";
-import { Problem } from "./causeway.js";
+import { Problem, takenOver } from "./causeway.js";
 import { insertFiles } from "./file-parts.js";
 import { readHistory } from "./history.js";
 import { locate, namesOf, textOfId } from "./names.js";
@@ -36,10 +37,9 @@ export function chatStore(client, { open = {} } = {}) {
 
   async function loadChat(chatId) {
     const id = textOfId(chatId), session = await sessionOf(id), all = await read(client, session);
-    const conflicts = all.some(mayLag) ? (await session.document({ missing: "mark" })).conflicts : [];
-    const shown = new Branches(all).shown().filter(readable), withFiles = new Set(shown.filter((message) => filesIn(message).length));
+    const shown = await shownIn(session, all), withFiles = new Set(shown.filter((message) => filesIn(message).length));
     await insertFiles(client, session, [...withFiles]);
-    const saved = shown.map((message) => ({ ...uiMessageOf(furthest(message, conflicts)), ...(withFiles.has(message) && { parts: uiPartsOf(message.content) }) }));
+    const saved = shown.map((message) => ({ ...uiMessageOf(message), ...(withFiles.has(message) && { parts: uiPartsOf(message.content) }) }));
     const messages = await withoutStaleIds(client, saved);
     seen.loaded(id, messages);
     return messages;
@@ -58,6 +58,9 @@ export function chatStore(client, { open = {} } = {}) {
       await refuseErased(id, messages, all);
       try {
         await save(client, session, messages, all);
+        if (hasApprovals(all) || hasApprovals(messages.map(({ id, parts }) => ({ id, content: parts })))) {
+          await recordApprovals(session, all, await shownIn(session, await read(client, session)));
+        }
         return seen.holds(id, all.length ? all.filter(({ redacted }) => !redacted).map(uiMessageOf) : messages);
       } catch (error) {
         if (GONE.includes(error.code)) await reopen(id, messages, error.code === "session_erased");
@@ -79,6 +82,18 @@ export function chatStore(client, { open = {} } = {}) {
     await (await sessionOf(id)).open(erased ? { ...open, context: { ...open.context, [AFTER_ERASURE]: true } } : open);
   }
 
+  /** @param {import("./ai-sdk.js").Continuation} continuation */
+  async function continueChat({ chatId, ...options }) {
+    const session = await sessionOf(chatId), shown = async () => shownIn(session, await read(client, session));
+    const write = async (id, content) => {
+      const old = await session.message(id);
+      await edit(session, old, { content, metadata: { ui: {}, ...old.metadata } });
+    };
+    const finished = await runDecided(session, { shown, write }, options);
+    if (!finished.length || !finished.includes((await shown()).at(-1)?.id)) return null;
+    return takenOver(await session.document({ missing: "mark" })) ? null : loadChat(chatId);
+  }
+
   const streamChat = async ({ chatId, stream }) => publish(await sessionOf(chatId), stream, (id) => NAME.test(id ?? ""));
 
   async function resumeChat(chatId, { after = undefined, wait = 10_000 } = {}) {
@@ -93,7 +108,13 @@ export function chatStore(client, { open = {} } = {}) {
     }
   }
 
-  return { createChat, loadChat, saveChat, streamChat, resumeChat };
+  return { createChat, loadChat, saveChat, continueChat, streamChat, resumeChat };
+}
+
+/** The stored messages that a page gets. */
+async function shownIn(session, all) {
+  const conflicts = all.some(mayLag) ? (await session.document({ missing: "mark" })).conflicts : [];
+  return new Branches(all).shown().filter(readable).map((message) => furthest(message, conflicts));
 }
 
 /** Whether a chat is erased, or was begun again after an erasure. */
@@ -113,6 +134,7 @@ async function wasErased(client, id) {
 async function save(client, session, messages, all) {
   const branches = new Branches(all);
   const stored = new Map(all.map((message) => [message.id, message])), wanted = messagesOf(messages, stored);
+  await refuseDecided(session, all, wanted);
   // A list that begins with a new answer is not the whole chat. At the beginning, that answer would replace others.
   const [first] = wanted, last = branches.shown().at(-1);
   if (first?.role === "assistant" && !stored.has(first.id) && last?.role === "user") first.parent = first.metadata.ui.after = last.id;

@@ -558,6 +558,16 @@ export class Session {
   /** Stores what came of a claimed call; waits for a node like every write. */
   complete(tool: Tool, result: Json, failed?: boolean, options?: WriteOptions): Promise<Tool>;
 
+  /** The session's approvals, the oldest first. With open, only those without an outcome. */
+  approvals(options?: CallOptions & { open?: boolean }): Promise<Approval[]>;
+  /** Puts a tool call or a question on the waiting list. message is the id of the calling message. A repeat changes nothing. */
+  askApproval(call: string, body: { tool?: string; arguments?: Json; message?: string; question?: Json }, options?: CallOptions): Promise<Approval>;
+  /** Stores a decision; the verdict "change" needs arguments. It throws `already_decided` if the node knows another decision. */
+  decide(call: string, verdict: Decision["verdict"], details?: { arguments?: Json; reason?: string; message?: string },
+    options?: CallOptions): Promise<Approval>;
+  /** Stores how an approval ended, and the arguments that were run. */
+  closeApproval(call: string, state: Outcome["state"], details?: { arguments?: Json; message?: string }, options?: CallOptions): Promise<Approval>;
+
   /** Says something to whoever follows the session now. It comes back to this client too. */
   signal(body: { kind: string; from?: string; data?: Json; ttl?: string; ended?: boolean }
     | { stream: string; delta?: string; at?: number; ended?: boolean }): Promise<{}>;
@@ -587,7 +597,48 @@ export class Session {
 export type WaitingReason = "handoff" | "approval" | "failed";
 
 /** A session that waits for a person. */
-export interface WaitingSession { space: string; id: string; reasons: WaitingReason[]; since: string; labels: Record<string, string> }
+export interface WaitingSession {
+  space: string;
+  id: string;
+  reasons: WaitingReason[];
+  since: string;
+  labels: Record<string, string>;
+  /** Those without an outcome. */
+  approvals?: Approval[];
+}
+
+/** A tool call or a question that a person has to decide. */
+export interface Approval {
+  call: string;
+  /** The id of the message that made the call. */
+  message?: string;
+  tool?: string;
+  /** As the model proposed them. */
+  arguments?: Json;
+  question?: Json;
+  asked_at: string;
+  status: "waiting" | "decided" | "closed";
+  /** The one that counts: a refusal before all others, else the earliest. */
+  decision?: Decision;
+  /** Several if sites decided without knowing of each other. */
+  decisions: Decision[];
+  outcome?: Outcome;
+  other_outcomes?: Outcome[];
+  redacted?: boolean;
+}
+
+export interface Decision {
+  verdict: "approve" | "change" | "refuse";
+  arguments?: Json;
+  reason?: string;
+  by?: string;
+  /** Of the token, if that differs from by. */
+  subject?: string;
+  at: string;
+  node: string;
+}
+
+export interface Outcome { state: "ran" | "refused" | "dropped"; arguments?: Json; at?: string; node?: string }
 
 /** A question that the agents have given up. */
 export interface Unanswered {

@@ -1857,6 +1857,22 @@ var Session = class {
   complete(tool, result, failed = false, options) {
     return this.#write("complete", "POST", this.#path("tools", tool.key, "complete"), { claim: tool.claim?.id, result, failed }, options);
   }
+  async approvals({ open = false, ...options } = {}) {
+    return (await this.#client.call("GET", this.#path("approvals") + (open ? "?open=true" : ""), options)).approvals;
+  }
+  // A node stores each step of an approval once, so these calls can be repeated without a key.
+  #step(method, call, step, body, options) {
+    return this.#client.call(method, this.#path("tools", call, step), { body, retries: true, ...options });
+  }
+  askApproval(call, body, options) {
+    return this.#step("PUT", call, "approval", body, options);
+  }
+  decide(call, verdict, details = {}, options) {
+    return this.#step("POST", call, "decision", { ...details, verdict }, options);
+  }
+  closeApproval(call, state, details = {}, options) {
+    return this.#step("POST", call, "outcome", { ...details, state }, options);
+  }
   signal(body) {
     return this.#client.call("POST", this.#path("signals"), { body });
   }

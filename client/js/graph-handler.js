@@ -1,10 +1,11 @@
 // Answers the turns of serve with a compiled graph: see docs/develop/serving.md.
 
-import { ATTEMPTS, CHECK_SPACE } from "./serve-conversation.js";
+import { takenOver } from "./causeway.js";
+import { ATTEMPTS, CHECK_SPACE, RESUMES } from "./serve-conversation.js";
 import { TRIGGER } from "./threads/archive.js";
 import { isChunk, isMessage, nameOf } from "./threads/messages.js";
 import { CHECK, isAnswer, published } from "./threads/publishing.js";
-import { INPUT, TURN } from "./threads/run.js";
+import { DECIDED, INPUT, TURN } from "./threads/run.js";
 
 /** Gives the client, the prefix and the channel of a CausewaySaver, and the session of a thread. */
 export const INSIDE = Symbol("causeway saver");
@@ -12,9 +13,9 @@ export const INSIDE = Symbol("causeway saver");
 const NOT_SPEAKING = /(^|\.)(tools|before_model|before_agent|pre_model_hook)$/; // nodes that use models for other work
 
 /** @type {typeof import("./langgraph.js").graphHandler} */
-export const graphHandler = (given, { context, config = {}, streams } = {}) => {
+export const graphHandler = (given, { context, config = {}, streams, resume } = {}) => {
   const graph = given.graph ?? given; // an agent of LangChain wraps its graph
-  const { client, prefix, channel, publish, keepApprovals, attend } = graph.checkpointer?.[INSIDE] ?? {};
+  const { client, prefix, channel, publish, keepApprovals, attend, nextStep } = graph.checkpointer?.[INSIDE] ?? {};
   if (!channel) throw new TypeError("compile the graph with a CausewaySaver that has a channel for messages");
   if (!Object.keys(graph.channels).some((name) => name.startsWith(TRIGGER))) {
     throw new TypeError(`the graph lacks the channels ${TRIGGER}: use a StateGraph, and a version of @langchain/langgraph that @causeway-sync/client declares`);
@@ -27,10 +28,35 @@ export const graphHandler = (given, { context, config = {}, streams } = {}) => {
     if (space !== client.space) throw new TypeError(`serve uses the space ${space}, but the CausewaySaver's client ${client.space}: give both the same space`);
   };
 
+  async function run(turn, input, options) {
+    for await (const [message, about] of await given.stream(input, { ...config, ...options, context: context?.(turn), signal: turn.signal, streamMode: "messages" })) {
+      const nested = about.langgraph_checkpoint_ns?.includes("|");
+      if (message.type === "ai" && isChunk(message) && !nested && speaks(about.langgraph_node)) turn.write(message.text);
+    }
+  }
+
+  /** Carries out the decisions on a paused run. During a takeover the graph goes one node at a time, and is ended before the model. */
+  async function carryOut(turn, own) {
+    const { Command, END } = await import("@langchain/langgraph"); // the checkpointer and the store work without that package
+    const silenced = Boolean(takenOver(turn.document)), policy = { valueFor: resume, silenced, breakpoints: hasBreakpoints, turn: turn.id };
+    for (const done = new Set(); ;) {
+      const step = await nextStep(own.thread_id, { ...policy, givesUp: turn.attempt === ATTEMPTS && !done.size });
+      if (!step) return "";
+      const { action, checkpoint, values, results } = step, name = JSON.stringify([action, checkpoint, values]);
+      if (done.has(name)) throw new Error(`the graph did not go on from the checkpoint ${checkpoint}`);
+      done.add(name);
+      const configurable = { ...own, [TURN]: step.turn, [DECIDED]: true, [INPUT]: action === "restart", ...(step.named && { checkpoint_id: checkpoint }) };
+      const stops = silenced && { [results ? "interruptBefore" : "interruptAfter"]: "*" };
+      if (action === "end") await graph.updateState({ configurable }, null, END);
+      else await run(turn, results ? { [channel]: results } : values ? new Command({ resume: values }) : null, { configurable, ...stops });
+    }
+  }
+
   const handler = async (turn) => {
     checkSpace(turn.session.space); // serve cannot check a handler that another one wraps
     if (!turn.session.id.startsWith(prefix)) throw new Error(`the session ${turn.session.id} is no thread: give the CausewaySaver the prefix ""`);
     const own = { ...config.configurable, thread_id: turn.session.id.slice(prefix.length), [TURN]: turn.id };
+    if (turn.approvals?.length) return carryOut(turn, own);
     const getState = () => graph.getState({ configurable: { ...own, [INPUT]: true } });
     const look = async () => attend(own.thread_id, turn.question.id, hasBreakpoints && atBreakpoint(graph, await getState()));
     const standing = keepApprovals && await look(), state = await getState();
@@ -40,15 +66,11 @@ export const graphHandler = (given, { context, config = {}, streams } = {}) => {
     if (!standing && later.length && (paused || !state.tasks.length && later.some(isAnswer))) return ""; // an earlier run has seen the question
     // The last attempt tells the model of the failure.
     const resumes = state.metadata?.turn === turn.id && state.tasks.length > 0 && !paused && turn.attempt < ATTEMPTS && !state.metadata.edited;
-    const options = { ...config, configurable: { ...own, [INPUT]: !resumes }, context: context?.(turn), signal: turn.signal, streamMode: "messages" };
-    for await (const [message, about] of await given.stream(resumes ? null : { [channel]: [] }, options)) {
-      const nested = about.langgraph_checkpoint_ns?.includes("|");
-      if (message.type === "ai" && isChunk(message) && !nested && speaks(about.langgraph_node)) turn.write(message.text);
-    }
+    await run(turn, resumes ? null : { [channel]: [] }, { configurable: { ...own, [INPUT]: !resumes } });
     if (keepApprovals || hasBreakpoints) await look();
     return ""; // the checkpointer has stored the answer
   };
-  return Object.assign(handler, { [CHECK_SPACE]: checkSpace });
+  return Object.assign(handler, { [CHECK_SPACE]: checkSpace, [RESUMES]: true });
 };
 
 /**

@@ -4,7 +4,7 @@ import { BaseCheckpointSaver, BaseStore } from "@langchain/langgraph-checkpoint"
 import type { IndexConfig, Operation, OperationResults } from "@langchain/langgraph-checkpoint";
 import type { ChannelVersions, Checkpoint, CheckpointListOptions, CheckpointMetadata, CheckpointTuple, PendingWrite,
   SerializerProtocol } from "@langchain/langgraph-checkpoint";
-import type { Client, Opening } from "./causeway.js";
+import type { Approval, Client, Opening } from "./causeway.js";
 import type { Turn } from "./serve.js";
 
 /** Two branches of a thread changed one channel, and its reducer cannot combine the changes. */
@@ -86,6 +86,8 @@ export interface HandlerOptions {
   config?: RunnableConfig;
   /** Whether the words of a node's model are streamed. By default not in nodes for tools and summaries, nor if a node or publish checks answers. */
   streams?: (node: string) => boolean;
+  /** Gives the value that `interrupt` returns for a decided approval. docs/reference/clients.md has the default. */
+  resume?: (approval: Approval) => unknown;
 }
 
 /** A handler for serve that answers with a compiled graph or an agent. Its checkpointer must be a CausewaySaver. */

@@ -12,7 +12,8 @@ import { Link } from "./threads/link.js";
 import { giveIds, nameOf } from "./threads/messages.js";
 import { START, atRest, published } from "./threads/publishing.js";
 import { BEGINNING, Reader } from "./threads/reader.js";
-import { ASK_AGAIN, EDITED, SEEN, runOf } from "./threads/run.js";
+import { Recorder } from "./threads/recorder.js";
+import { ASK_AGAIN, DECIDED, EDITED, SEEN, runOf } from "./threads/run.js";
 import { checkUnchanged, guardEdits, isRun, latestFor, listsForInput, notingCaller, takeInput } from "./threads/start.js";
 import { refuseRun } from "./threads/takeover.js";
 import { Writer } from "./threads/writer.js";
@@ -71,6 +72,9 @@ export class CausewaySaver extends BaseCheckpointSaver {
       sessionOf: (id) => this.#with(id, (link) => link.opened()),
       attend: (id, question, atBreakpoint) => this.#with(id, (link) => this.#attend(link, question, atBreakpoint)),
       hasStored: (id, message) => this.#with(id, async (link) => link.thread.conversation.lines.has(nameOf(message))),
+      nextStep: (id, policy) => this.#with(id, (link) => this.#recorder(link).nextStep(policy)),
+      decided: (id, call, message) => this.#with(id, async (link) =>
+        (await this.#recorder(link).openApprovals()).find((one) => one.decision && one.call === call && one.message === nameOf(message))),
       hasApproval: (id) => this.#with(id, async (link) => (await this.#awaited(link)).some(({ kept }) => kept || keepApprovals)),
     };
   }
@@ -92,7 +96,11 @@ export class CausewaySaver extends BaseCheckpointSaver {
       else if (!ns) link.thread.visited.set(id, this.#reader(link).visit()); // what continues this checkpoint is a fork by time travel
       if (!ns && this.#rules.messages) await link.reading(() => guardEdits(this.#reader(link), found, config, link.thread.visited.has(found.checkpoint.id)));
       const start = !ns && isRun(config) && link.thread.archive.checkpoints.get(place("", found.checkpoint.id));
-      if (start) link.fits.set(start, await link.reading(() => fitting(this.#reader(link), start)));
+      const agrees = !ns && !link.thread.visited.has(found.checkpoint.id) ? await this.#recorder(link).prepare(found) : () => true;
+      if (start) {
+        const fits = await link.reading(() => fitting(this.#reader(link), start));
+        link.fits.set(start, (interrupt, value) => fits(interrupt, value) && (DECIDED in config.configurable || agrees(interrupt, value)));
+      }
       link.handed.add(found.checkpoint.id);
       link.erased.delete(found.checkpoint.id);
       const values = found.checkpoint.channel_values;
@@ -156,7 +164,7 @@ export class CausewaySaver extends BaseCheckpointSaver {
       const tasks = link.early.get(place(ns, id)) ?? [], continues = parent ?? metadata.parents?.[""];
       link.thread.visited.delete(parent);
       link.early.delete(place(ns, id));
-      await this.#persist(link, config, tasks, async (manner) => {
+      await this.#persist(link, config, id, tasks, async (manner) => {
         if (parent && !parent.startsWith(BEGINNING)) await lookFor(link, ns, parent);
         await link.commit(async (draft) => {
           const writer = new Writer(link, this.#rules, run, draft);
@@ -170,6 +178,8 @@ export class CausewaySaver extends BaseCheckpointSaver {
       if (!ns && atRest(values) && link.thread.archive.checkpoints.get(place(ns, parent))?.served) {
         for (const question of config.configurable[ASK_AGAIN] ?? []) await link.defer(question).catch(unlisted(link));
       }
+      const cancels = metadata.source === "input" && !(DECIDED in config.configurable);
+      if (!ns && (cancels || atRest(values))) await this.#recorder(link).close().catch(unlisted(link));
       if (link.thread.labelled && !ns) await this.#relabel(link).catch(unlisted(link));
     });
     return { configurable: { thread_id, checkpoint_ns: ns, checkpoint_id: id } };
@@ -200,7 +210,7 @@ export class CausewaySaver extends BaseCheckpointSaver {
     if (run.note.waiting && writes.some(([channel]) => channel === RESUME)) throw new AmbiguousResume(textOfId(thread_id), run.note.waiting);
     for (const [channel, update] of writes) if (channel === this.#rules.messages && !ns) giveIds(update);
     task.writes = withoutFiles(task.writes);
-    await this.#with(thread_id, (link) => this.#persist(link, config, [task], async (manner) => {
+    await this.#with(thread_id, (link) => this.#persist(link, config, id, [task], async (manner) => {
       const entry = await lookFor(link, ns, id);
       if (!entry && !link.erased.has(id)) {
         // LangGraph stores in the background, so writes can overtake their checkpoint. Nothing can read them without it,
@@ -217,19 +227,22 @@ export class CausewaySaver extends BaseCheckpointSaver {
   }
 
   /**
-   * Stores a step of a run, and sets the label waiting.approval if a task asks for a decision.
+   * Stores a step of a run, and lists the session as waiting if a task asks for a decision.
    * @param {Link} link
    * @param {import("@langchain/core/runnables").RunnableConfig} config
+   * @param {string} checkpoint of the tasks
    * @param {import("./threads/writer.js").Task[]} tasks
    * @param {Parameters<Link["persist"]>[0]} write
    */
-  async #persist(link, config, tasks, write) {
-    const { checkpoint_ns: ns, checkpoint_id: id } = config.configurable, listed = !ns && (this.#rules.keepApprovals || runOf(config).turn);
-    const asks = listed && tasks.some(({ writes }) => writes.some(([channel]) => channel === INTERRUPT));
+  async #persist(link, config, checkpoint, tasks, write) {
+    const { checkpoint_ns: ns, checkpoint_id: id } = config.configurable;
+    const asks = !ns && tasks.some(({ writes }) => writes.some(([channel]) => channel === INTERRUPT));
+    const listed = asks && Boolean(this.#rules.keepApprovals || runOf(config).turn || DECIDED in config.configurable);
     // First, so that whoever sees the interrupt also sees the label. Writes that overtake their checkpoint come here again with it.
-    if (asks && link.thread.archive.checkpoints.has(place("", id))) await link.label(true).catch(unlisted(link));
+    if (listed && link.thread.archive.checkpoints.has(place("", id))) await link.label(true).catch(unlisted(link));
     await link.persist(write);
-    if (asks) await this.#relabel(link).catch(unlisted(link));
+    if (asks && link.thread.archive.checkpoints.has(place("", checkpoint))) await this.#recorder(link).ask(listed).catch(unlisted(link));
+    if (listed) await this.#relabel(link).catch(unlisted(link));
   }
 
   /**
@@ -240,7 +253,8 @@ export class CausewaySaver extends BaseCheckpointSaver {
     for (let written; ;) {
       const waits = (await this.#awaited(link, stopped)).length > 0;
       if (waits === written) return waits;
-      await link.label(written = waits);
+      written = waits;
+      if (waits || !(await this.#recorder(link).openApprovals()).length) await link.label(waits); // else the last outcome removes the label
     }
   }
 
@@ -248,11 +262,12 @@ export class CausewaySaver extends BaseCheckpointSaver {
   #awaited(link, stopped = false) { return link.reading(() => awaited(this.#reader(link), stopped)); }
 
   /**
-   * Repairs the label, and defers a question while an approval is kept.
+   * Repairs the waiting list, and defers a question while an approval is kept.
    * @param {Link} link @param {string} question @param {boolean} atBreakpoint
    */
   async #attend(link, question, atBreakpoint) {
     await link.refresh();
+    if (link.thread.heads("").some((head) => link.thread.archive.interrupts(head).length)) await this.#recorder(link).ask(true).catch(unlisted(link));
     const waits = await this.#relabel(link, atBreakpoint);
     if (waits && this.#rules.keepApprovals && link.thread.labelled) await link.defer(question);
     return { waits, read: await link.reading(() => wasRead(this.#reader(link), question)) };
@@ -274,6 +289,9 @@ export class CausewaySaver extends BaseCheckpointSaver {
 
   /** @param {Link} link */
   #reader(link) { return new Reader(link, this.#rules); }
+
+  /** @param {Link} link */
+  #recorder(link) { return new Recorder(link, this.#rules); }
 
   /**
    * Makes a call when the earlier calls for its thread are done.
@@ -318,7 +336,7 @@ export class CausewaySaver extends BaseCheckpointSaver {
 }
 
 /**
- * A label that cannot be written must not fail the run.
+ * A label or an approval that cannot be written must not fail the run.
  * @param {Link} link
  */
 const unlisted = ({ id }) => (error) => console.warn(`causeway: the waiting list was not updated for thread ${id}: ${error.message}`);

@@ -1,6 +1,15 @@
-import type { AgentInputItem, Session, SessionHistoryRewriteArgs, SessionHistoryRewriteAwareSession,
+import type { Agent, AgentInputItem, NonStreamRunOptions, RunResult, Runner, Session, StreamedRunResult, SessionHistoryRewriteArgs, SessionHistoryRewriteAwareSession,
   SessionHistoryTransactionArgs, SessionHistoryTransactionAwareSession } from "@openai/agents-core";
-import type { Client, Opening } from "./causeway.js";
+import type { Approval, Client, Opening } from "./causeway.js";
+
+export interface ResumeOptions<Context = unknown> extends NonStreamRunOptions<Context> {
+  /** The tools that wait for a claim which no other site can get. A cut-off site runs the others at once. */
+  claim?: string[];
+  /** ms after which a program that has begun to resume counts as dead. Default: 10 minutes. */
+  patience?: number;
+  /** Default: that of the SDK's function run. */
+  runner?: Runner;
+}
 
 /** The history of an agent, in a session of the client's space. */
 export declare class CausewaySession
@@ -14,6 +23,13 @@ export declare class CausewaySession
   getItems(limit?: number, runContext?: object): Promise<AgentInputItem[]>;
   /** Adds items: all or none, unless they are more than a node takes in one call. */
   addItems(items: AgentInputItem[], runContext?: object): Promise<void>;
+  /** Call it after each run. If the run waits for approvals, it stores the run and puts the calls on the waiting list. */
+  pause(result: RunResult<any, any> | StreamedRunResult<any, any>): Promise<Approval[]>;
+  /**
+   * Goes on with a paused run, and pauses again if it must. It gives null if a decision or a claim is missing, another
+   * program has the run, or a person has taken over.
+   */
+  resume<First extends Agent<any, any>, Context = unknown>(agent: First, options?: ResumeOptions<Context>): Promise<RunResult<Context, First> | null>;
   /** Replaces the history in one commit: after a failure or a kill, the old or the new history is there. */
   replaceItems(items: AgentInputItem[]): Promise<void>;
   replaceHistoryWithCompaction(items: AgentInputItem[]): Promise<void>;

@@ -10,6 +10,7 @@ import { Known, keptOf, replacedOf } from "./compaction.js";
 import { inlineFile, insertFiles } from "./file-parts.js";
 import { readHistory } from "./history.js";
 import { locate, textOfId } from "./names.js";
+import { pause, resume } from "./openai-agents-pauses.js";
 import { Erased, MOST_MESSAGES, appendInBatch, reopen, replaceMessages } from "./replace.js";
 import { isSilenced, refuseAnswer } from "./takeover.js";
 
@@ -81,6 +82,12 @@ export class CausewaySession {
       await this.addItems(items.slice(half));
     }
   }
+
+  async pause(result) { return pause(await this.#history(), result); }
+
+  async resume(agent, options = {}) { return resume(await this.#history(), agent, { session: this, ...options }); }
+
+  async #history() { return { session: await this.#session(), items: () => this.#latest(Infinity), canonical }; }
 
   async popItem() {
     for (;;) {
@@ -334,7 +341,7 @@ function itemsOf(message) {
   // The Python adapter keeps an item of its SDK under the same name, beside a type, with a role or without content.
   const own = item && typeof item === "object" && !message.type && !item.role && (calls || role === "tool" || content);
   if (!own || role === "user" && Array.isArray(content) && content.some((part) => part?.stored)) return itemsOfOthers(message);
-  if (calls) return [revived({ ...item, callId: calls[0].id, name: calls[0].name, arguments: calls[0].arguments })];
+  if (calls) return [revived({ ...item, callId: calls[0].id, name: calls[0].name, arguments: metadata.changed_arguments ?? calls[0].arguments })];
   if (role === "tool") return [revived({ ...item, name, callId, output: metadata.single ? content[0] : content })];
   return [revived({ ...item, role, content })];
 }

@@ -2,7 +2,8 @@
 // package offers. See docs/develop/serving.md.
 
 import { GONE, codeOf } from "./adapter.js";
-import { WINDOW, agendaOf, followed, marks, pendingRetry } from "./agenda.js";
+import { WINDOW, agendaOf, followed, marks, pendingRetry, questionBefore } from "./agenda.js";
+import { approvalsOf, claimableIn } from "./approvals.js";
 import { incomplete, takenOver } from "./causeway.js";
 import { readHistory } from "./history.js";
 import { answerId, openQuestions, parentFor } from "./questions.js";
@@ -11,15 +12,24 @@ import { runHandler } from "./serve-turn.js";
 const TOOL = "causeway.answer";
 export const ATTEMPTS = 3;
 export const CHECK_SPACE = Symbol("check space"); // a method by which a handler refuses a space before serving begins
+export const RESUMES = Symbol("resumes"); // a handler's default for the option resumes
 export const RETRY_PAUSE = 1_000; // ms
+const CLAIM_PAUSE = 2_000; // ms between the claims of an approved call, while the core is away
 
 export const gone = (error) => [...GONE, "session_ended", "message_not_found"].includes(codeOf(error));
 
 /** Who has the claim, and its id. The id is missing while only the core knows of the claim. */
 const holder = ({ claim }) => `${claim?.id} ${claim?.by}`;
 
-/** What this agent knows about the question that is next. Each retry has a claim of its own. rival is the holder of another agent's claim. */
-const progressOf = ({ question = "", retry = "" }) => ({ question, retry, since: performance.now(), attempts: 0, rival: "", rivalSince: 0 });
+/**
+ * What this agent knows about the question that is next. Each retry has a claim of its own. rival is the holder of another agent's claim.
+ * approvals are the decided ones if the turn resumes a run, and claimable tests the claim for which an approved call waits.
+ */
+const progressOf = ({ question = "", retry = "" }) =>
+  ({ question, retry, since: performance.now(), attempts: 0, rival: "", rivalSince: 0, approvals: [], claimable: undefined });
+
+/** Stands for all that the handler gets to resume a run. */
+const resumeKey = (approvals, document) => JSON.stringify([approvals, takenOver(document)]);
 
 const same = (a) => (b) => a.question === b.question && a.retry === b.retry;
 
@@ -32,6 +42,7 @@ export class Conversation {
   #progress = progressOf({});
   #began = performance.now();
   #settled = []; // questions and retries that are done, although no answer is here
+  #resumed = ""; // the resumeKey of the decisions that the handler has had and has left open
   #endRest = () => {};
 
   constructor(agent, id) {
@@ -108,6 +119,8 @@ export class Conversation {
     const { grace, patience } = this.#settings, document = await this.#get();
     if (!this.#served(document)) return undefined;
     const { answer, overdue } = await this.#review(document), known = marks(document);
+    const approvals = await this.#decided(document);
+    if (approvals.length && this.#resumed !== resumeKey(approvals, document)) return this.#resume(approvals, document);
     const work = [...answer, ...overdue]
       .map((message) => ({ message, question: message.id, retry: pendingRetry(known.get(message.id)), overdue: overdue.includes(message) }));
     this.#settled = this.#settled.filter((one) => work.some(same(one)));
@@ -115,13 +128,38 @@ export class Conversation {
     if (!next) return unsettled.length ? RETRY_PAUSE : undefined; // a question is answered when its content has arrived
     if (!same(next)(this.#progress)) this.#progress = progressOf(next);
     const left = (next.overdue ? this.#began : this.#progress.since) + grace - performance.now();
-    if (left > 0 && !await this.#agent.askedHere(answer.at(-1) ?? overdue.at(-1))) return left; // the person is at another site
+    if (left > 0 && !await this.#agent.isHere((answer.at(-1) ?? overdue.at(-1)).origin)) return left; // the person is at another site
     const tool = await this.#acquire();
     if (!tool) return patience / 3;
     if (tool.status === "done") await this.#conclude(tool.failed ? "failed" : null); // agents before 0.5.0 do not mark their failures
     else if (next.overdue) await this.#conclude(takenOver(document) ? "takeover" : "expired"); // the claim stays open for a higher maxAge
     else return this.#answer(next.message, document, tool);
     return 0;
+  }
+
+  /** The open approvals, if all of them have a decision. */
+  async #decided(document) {
+    if (!this.#settings.resumes || document.labels["waiting.approval"] !== "yes") return [];
+    const approvals = await this.#agent.retry((signal) => approvalsOf(this.#session, true, { signal, timeout: 0 })) ?? [];
+    return approvals.every(({ decision }) => decision) ? approvals : [];
+  }
+
+  /** Gives the handler a turn for the decisions. Its claim is never completed: the outcomes end the work. */
+  async #resume(approvals, document) {
+    const last = approvals.at(-1), { claimable, approvals: earlier } = this.#progress;
+    if (claimable && JSON.stringify(earlier) === JSON.stringify(approvals) && !await claimable()) return CLAIM_PAUSE;
+    const question = questionBefore(last.message, await this.#history());
+    if (!question) {
+      this.#resumed = resumeKey(approvals, document);
+      return 0;
+    }
+    const next = { question: question.id, retry: `approval:${last.call}:${last.message ?? ""}` };
+    if (!same(next)(this.#progress)) this.#progress = progressOf(next);
+    Object.assign(this.#progress, { approvals, claimable: undefined });
+    const left = this.#progress.since + this.#settings.grace - performance.now();
+    if (left > 0 && !await this.#agent.isHere(last.decision.node)) return left;
+    const tool = await this.#acquire();
+    return tool ? this.#answer(question, document, tool) : this.#settings.patience / 3;
   }
 
   /** Claims the question, and gives the ledger's entry, whoever holds the claim. A repeated claim needs no key. */
@@ -154,19 +192,24 @@ export class Conversation {
   async #answer(question, document, tool) {
     if (this.#progress.attempts === ATTEMPTS) {
       await this.#tell({ ended: true });
-      await this.#settle(true);
+      await this.#settle(document, true);
       return 0;
     }
-    const { text, stopped, error } = await this.#handle({ question, document, attempt: ++this.#progress.attempts }, tool);
+    const { approvals } = this.#progress;
+    const { text, stopped, error } = await this.#handle({ question, document, approvals, attempt: ++this.#progress.attempts }, tool);
     if (stopped) this.#progress.attempts--;
-    else if (text === undefined) {
+    else if (approvals.length && claimableIn(error)) {
+      this.#progress.attempts--;
+      this.#progress.claimable = claimableIn(error);
+      return CLAIM_PAUSE;
+    } else if (text === undefined) {
       this.#report(`attempt ${this.#progress.attempts} at ${answerId(question.id)} failed`, error);
       return RETRY_PAUSE;
     }
     if (!await this.#wanted(document)) await this.#tell({ ended: true });
     else if (!stopped) { // otherwise the stream is another agent's now
       await this.#store(text);
-      await this.#settle(false);
+      await this.#settle(document, false);
     }
     return 0;
   }
@@ -199,10 +242,11 @@ export class Conversation {
 
   async #wanted(began) {
     try {
-      const { question } = this.#progress;
-      if ((await this.#get(`/messages/${question}`)).redacted) return false;
-      const document = await this.#get(), answer = answerId(question), earlier = handedBack(began, answer);
-      return this.#served(document) && !takenOver(document, { except: answer }) && handedBack(document, answer).every((id) => earlier.includes(id));
+      const { question, approvals } = this.#progress, resumes = approvals.length > 0;
+      if ((await this.#get(`/messages/${question}`)).redacted && !resumes) return false;
+      // A handler that resumes a decided run does so during a takeover too.
+      const document = await this.#get(), answer = answerId(question), earlier = handedBack(began, answer, resumes);
+      return this.#served(document) && (resumes || !takenOver(document, { except: answer })) && handedBack(document, answer, resumes).every((id) => earlier.includes(id));
     } catch (error) {
       if (gone(error)) return false;
       throw error;
@@ -258,7 +302,13 @@ export class Conversation {
     this.#settled.push({ question, retry });
   }
 
-  async #settle(failed) {
+  async #settle(began, failed) {
+    const { question, approvals } = this.#progress;
+    if (approvals.length) {
+      if (failed) await this.#writeMarks({ [question]: { reason: "failed" } });
+      [this.#resumed, this.#progress] = [resumeKey(approvals, began), progressOf({})];
+      return;
+    }
     await this.#conclude(failed ? "failed" : null);
     const tool = await this.#claim();
     if (tool.status === "done" || !this.#mine(tool) || !tool.claim.id) return;
@@ -272,7 +322,7 @@ export class Conversation {
   }
 }
 
-/** The ids of the takeovers that have ended, except for those that the handler of an answer has made. */
-function handedBack({ context }, answer) {
-  return Object.entries(context.takeovers ?? {}).filter(([, one]) => one?.until && one.answer !== answer).map(([id]) => id);
+/** The ids of the takeovers that have ended, or with open of all, except for those that the handler of an answer has made. */
+function handedBack({ context }, answer, open = false) {
+  return Object.entries(context.takeovers ?? {}).filter(([, one]) => (open || one?.until) && one?.answer !== answer).map(([id]) => id);
 }

@@ -1,4 +1,4 @@
-import type { Client, Message, Session, SessionDocument } from "./causeway.js";
+import type { Approval, Client, Message, Session, SessionDocument } from "./causeway.js";
 
 /** A question that this agent is to answer. */
 export interface Turn {
@@ -9,6 +9,8 @@ export interface Turn {
   id: string;
   /** Counts from 1 in this process. */
   attempt: number;
+  /** With the option resumes: the decided approvals that the handler is to carry out and close. Empty in other turns. */
+  approvals: Approval[];
   /** Aborted when the answer is no longer wanted. Pass it to the model's call. */
   signal: AbortSignal;
   /** Streams words of the answer. It throws if the answer is no longer wanted. */
@@ -31,6 +33,8 @@ export interface ServeOptions {
   grace?: number;
   /** An agent that has not renewed its claim for this long counts as dead. Default: 15 s. */
   patience?: number;
+  /** Whether the handler gets a turn when all open approvals of a session are decided. Default: only a graphHandler does. */
+  resumes?: boolean;
   /** Ends the serving. */
   signal?: AbortSignal;
   /** Gets the errors after which the agent goes on. Default: console.error. */

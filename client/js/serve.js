@@ -6,7 +6,7 @@ import { WINDOW } from "./agenda.js";
 import { Unavailable } from "./causeway.js";
 import { readHistory } from "./history.js";
 import { effect, openQuestions } from "./questions.js";
-import { CHECK_SPACE, Conversation, RETRY_PAUSE, gone } from "./serve-conversation.js";
+import { CHECK_SPACE, Conversation, RESUMES, RETRY_PAUSE, gone } from "./serve-conversation.js";
 
 const MOST_CONVERSATIONS = 1024; // in memory; further changes wait at the node
 const LOOK_BACK = 7 * 24 * 3_600_000; // ms beyond maxAge, for questions that were asked while no agent ran
@@ -14,7 +14,7 @@ const DUE_POLL = 1_000; // ms
 
 /** @type {typeof import("./serve.js").serve} */
 export const serve = async (client, handler, { space = client.space, name = `agent-${crypto.randomUUID().slice(-12)}`, label = undefined,
-  concurrency = 256, maxAge = 600_000, grace = 2_000, patience = 15_000, signal, onError = console.error } = {}) => {
+  concurrency = 256, maxAge = 600_000, grace = 2_000, patience = 15_000, resumes = Boolean(handler?.[RESUMES]), signal, onError = console.error } = {}) => {
   if (typeof handler !== "function") throw new TypeError(`the handler is a function, not ${handler}`);
   for (const [option, value] of Object.entries({ concurrency, maxAge, grace, patience })) {
     if (typeof value !== "number" || !(value > 0)) throw new RangeError(`${option} is ${value}, want a number above 0`);
@@ -22,7 +22,7 @@ export const serve = async (client, handler, { space = client.space, name = `age
   if (!name) throw new TypeError("name is empty");
   if (label === "" || label && !label.includes("=")) throw new TypeError(`label is "${label}", want KEY=VALUE`);
   handler[CHECK_SPACE]?.(space);
-  await new Agent(client, { handler, space, name, label, concurrency, maxAge, grace, patience, onError }, signal).run();
+  await new Agent(client, { handler, space, name, label, concurrency, maxAge, grace, patience, resumes, onError }, signal).run();
 };
 
 class Agent {
@@ -83,9 +83,9 @@ class Agent {
 
   /** Reads one session at a time, so that new questions do not wait. */
   async #visitOlder() {
-    const { label, maxAge, onError } = this.settings;
+    const { label, maxAge, resumes, onError } = this.settings;
     try {
-      for (const waiting of ["waiting.failed=yes", "waiting.handoff=yes"]) {
+      for (const waiting of [...resumes ? ["waiting.approval=yes"] : [], "waiting.failed=yes", "waiting.handoff=yes"]) {
         for await (const { id } of this.#sessions(waiting)) await this.#visit(id);
       }
       for await (const { id, state, updated_at: updated } of this.#sessions(label, maxAge + LOOK_BACK)) {
@@ -147,7 +147,7 @@ class Agent {
     }
   }
 
-  async askedHere({ origin }) {
+  async isHere(origin) {
     if (!this.#names.has(this.client.node)) {
       const { node } = await this.call("GET", "/v1/identity");
       this.#names.set(this.client.node, node);

@@ -21,8 +21,17 @@ const session: Session = new CausewaySession(client, "ann", { open: { labels: { 
 const { finalOutput } = await run(new Agent({ name: "shop" }), log.concat(ends).join(), { session });
 
 type Message = UIMessage<{ mood: string }>;
-const { createChat, loadChat, saveChat } = chatStore<Message>(client);
+const { createChat, loadChat, saveChat, continueChat } = chatStore<Message>(client);
 const chatId = await createChat();
 const parts: Message["parts"] = [{ type: "text", text: finalOutput ?? "" }];
 const message: Message = { id: "m-1", role: "user", metadata: { mood: "good" }, parts };
 await saveChat({ chatId, messages: [...await loadChat(chatId), message] });
+
+const [approval] = await client.session(chatId).approvals({ open: true });
+await client.session(chatId).decide(approval.call, "change", { arguments: { mg: 125 } });
+const continued: Message[] | null = await continueChat({ chatId, tools: {}, claim: ["order"] });
+
+const history = new CausewaySession(client, "bob"), clinic = new Agent({ name: "clinic" });
+await history.pause(await run(clinic, String(continued), { session: history }));
+const answer: string | undefined = (await history.resume(clinic, { claim: ["order"], maxTurns: 3 }))?.finalOutput;
+console.log(answer);

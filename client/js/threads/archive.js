@@ -150,14 +150,20 @@ export class Archive {
   }
 
   /**
+   * The entries of the kind "writes" at a place, the earliest first.
+   * @param {string} at
+   */
+  tasks(at) { return [...this.#tasks.get(at) ?? []].sort(([x, a], [y, b]) => a.at - b.at || (x < y ? -1 : 1)).map(([, entry]) => entry); }
+
+  /**
    * What the tasks of a checkpoint wrote, in the order in which a run applies it. Of one task the first result counts,
    * as with other savers, but the latest error, interrupt and answer to that.
    * @param {string} at
    * @returns {{ task: string, channel: string, value: any }[]}
    */
   writes(at) {
-    const found = new Map(), tasks = [...this.#tasks.get(at) ?? []].sort(([x, a], [y, b]) => a.at - b.at || (x < y ? -1 : 1));
-    for (const [, { task, path, writes }] of tasks) {
+    const found = new Map();
+    for (const { task, path, writes } of this.tasks(at)) {
       for (const [index, channel, value] of writes) {
         const key = `${index} ${task}`;
         if (index < 0 || !found.has(key)) found.set(key, { task, channel, value, order: writesSortKey(path, task, index) });
@@ -179,10 +185,13 @@ export class Archive {
    * The encoded values by which the unfinished tasks of a checkpoint ask for a decision.
    * @param {Entry} entry
    */
-  interrupts(entry) {
+  interrupts(entry) { return this.interruptWrites(entry).map(({ value }) => value); }
+
+  /** @param {Entry} entry */
+  interruptWrites(entry) {
     const writes = this.writes(placeOf(entry));
     const done = new Set(writes.filter(({ channel }) => ![INTERRUPT, RESUME, ERROR].includes(channel)).map(({ task }) => task));
-    return writes.filter(({ task, channel }) => channel === INTERRUPT && !done.has(task)).map(({ value }) => value);
+    return writes.filter(({ task, channel }) => channel === INTERRUPT && !done.has(task));
   }
 
   /**

@@ -65,7 +65,7 @@ function asStored(message) {
  * LangChain serializes lc_kwargs, so those change too.
  * @param {Message} message @param {Record<string, unknown>} fields
  */
-const setFields = (message, fields) => Object.assign(message, fields, { lc_kwargs: { ...message.lc_kwargs, ...fields } });
+export const setFields = (message, fields) => Object.assign(message, fields, { lc_kwargs: { ...message.lc_kwargs, ...fields } });
 
 /**
  * The value with each message changed, or the very same value if no message has changed.

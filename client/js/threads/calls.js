@@ -10,7 +10,7 @@ import { isAnswer } from "./publishing.js";
 /** @typedef {import("./conversation.js").Conversation} Conversation */
 
 const STAND_IN = "no-result-"; // begins the id of a message that stands in for a result
-const NO_RESULT = "This call has no result: it was interrupted, or its result was removed. It may have taken effect.";
+export const NO_RESULT = "This call has no result: it was interrupted, or its result was removed. It may have taken effect.";
 
 /** @param {any} value */
 const isResult = (value) => isMessage(value) && value.type === "tool";

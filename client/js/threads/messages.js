@@ -12,7 +12,7 @@ import { digest } from "../adapter.js";
 /** @typedef {BaseMessage & Record<string, any>} Message */
 
 const NAME = /^[A-Za-z0-9][A-Za-z0-9._~:-]{0,127}$/;
-const WORD = /^[ -~]{1,128}$/; // fits the fields name and tool_call_id
+export const WORD = /^[ -~]{1,128}$/; // fits the fields name and tool_call_id
 const DEEPEST = 48; // levels of JSON; a request has at most 64
 const ROLES = { human: "user", ai: "assistant", tool: "tool", system: "system" };
 export const CLASSES = { user: HumanMessage, assistant: AIMessage, tool: ToolMessage, system: SystemMessage, developer: SystemMessage };

@@ -11,7 +11,7 @@ import { openCaller } from "./calls.js";
 import { editedSince, revisionsIn } from "./edits.js";
 import { CONTROL } from "./merge.js";
 import { READ } from "./reader.js";
-import { EDITED, runOf } from "./run.js";
+import { DECIDED, EDITED, runOf } from "./run.js";
 
 /** @type {WeakMap<any[], { open: any[], closed: any[] }>} without and with stand-ins for the last calls */
 const forInput = new WeakMap();
@@ -44,7 +44,7 @@ export async function latestFor(reader, named, config) {
   const listOf = (tuple) => tuple.checkpoint.channel_values[reader.rules.messages];
   const found = await reader.latest(named, false, { alone, later: "defer" }), list = listOf(found);
   Object.assign(found.config.configurable, leavingOpen(reader, run));
-  if (Array.isArray(list)) {
+  if (Array.isArray(list) && !(DECIDED in config.configurable)) { // the input of such a run only answers its calls
     const open = listOf(await reader.latest(named, false, { alone }));
     forInput.set(list, { open, closed: run.serving && openCaller(list) ? listOf(await reader.latest(named, true, { alone })) : open });
   }

@@ -1,0 +1,36 @@
+// What the tests of approvals share.
+import { clientOf, edges, link, until } from "./cluster.mjs";
+
+/** Each approval of a session as one line: tool, proposed dose, verdicts, outcome, and the dose that was run. */
+export async function recordOf(session) {
+  const line = ({ tool, arguments: proposed, decisions, outcome }) =>
+    [tool, proposed?.mg, ...decisions.map(({ verdict }) => verdict), outcome?.state, outcome?.arguments?.mg].filter(Boolean).join(" ");
+  return (await session.approvals()).map(line);
+}
+
+/** The tools for whose approval a session is on the waiting list of the first edge. It gives nothing if the session is not listed. */
+export async function listed({ id }) {
+  const { waiting } = await clientOf(edges[0]).waitingSessions({ limit: 1000 });
+  return waiting.find((one) => one.id === id)?.approvals?.map(({ tool }) => tool);
+}
+
+/** Runs a function while the first edge is cut off. The second edge has written the space before, so neither edge owns it. */
+export async function duringCut(session, work) {
+  const there = clientOf(edges[1]).session(session.id);
+  await until(() => there.document().catch(() => false));
+  await there.label({ seen: "yes" });
+  await until(async () => (await session.document()).labels.seen);
+  await link(1, false);
+  try {
+    return await work(there);
+  } finally {
+    await link(1, true);
+  }
+}
+
+/** The decisions of staff, with the doses that are run and the record that is left. */
+export const VERDICTS = /** @type {const} */ ([
+  ["approve", {}, [4750], "order 4750 approve ran 4750"],
+  ["change", { arguments: { mg: 125 } }, [125], "order 4750 change ran 125"],
+  ["refuse", { reason: "Too much" }, [], "order 4750 refuse refused"],
+]);

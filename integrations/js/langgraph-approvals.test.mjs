@@ -1,0 +1,174 @@
+// Approvals of LangGraph: an interrupt inside a tool, a review node, and the middleware in both modes.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { BaseChatModel } from "@langchain/core/language_models/chat_models";
+import { AIMessage } from "@langchain/core/messages";
+import { Command, END, MessagesAnnotation, START, StateGraph, interrupt } from "@langchain/langgraph";
+import { ToolNode } from "@langchain/langgraph/prebuilt";
+import { createAgent, humanInTheLoopMiddleware, tool } from "langchain";
+import { z } from "zod";
+import { CausewaySaver, StaleResume, graphHandler, toolClaims } from "@causeway-sync/client/langgraph";
+import { serve } from "@causeway-sync/client/serve";
+import { VERDICTS, duringCut, listed, recordOf } from "./approvals.mjs";
+import { clientOf, edges, until } from "./cluster.mjs";
+
+/** Asks for the doses in a question, and repeats the results. */
+class Model extends BaseChatModel {
+  _llmType() { return "scripted"; }
+  bindTools() { return this; }
+
+  async _generate(messages) {
+    const last = messages.at(-1), doses = last.type === "human" ? last.text.match(/\d+/g) ?? [] : [];
+    const calls = doses.map((mg, i) => ({ id: `call_${i}`, name: "order", args: { mg: Number(mg) } }));
+    return { generations: [{ text: "", message: new AIMessage({ content: calls.length ? "" : `Said: ${last.text}`, tool_calls: calls }) }] };
+  }
+}
+
+/** @param {string} form @param {Record<string, number[]>} ordered the doses by thread */
+function build(form, ordered, { edge = 0, claims = false, keepApprovals = true } = {}) {
+  const checkpointer = new CausewaySaver(clientOf(edges[edge]), { prefix: "", keepApprovals }), model = new Model({});
+  const order = tool(({ mg }, { configurable }) => {
+    for (const question of { tool: ["Order?"], twice: ["Order?", "Sure?"] }[form] ?? []) if (interrupt(question) !== "approve") return "Declined.";
+    ordered[configurable.thread_id]?.push(mg);
+    return "Ordered.";
+  }, { name: "order", description: "", schema: z.object({ mg: z.number() }) });
+  if (form === "review") {
+    const review = ({ messages }) => {
+      const { id, content, tool_calls: [call] } = messages.at(-1);
+      return { messages: [new AIMessage({ id, content, tool_calls: [{ ...call, args: interrupt(call.args) }] })] };
+    };
+    return new StateGraph(MessagesAnnotation).addNode("model", async ({ messages }) => ({ messages: [await model.invoke(messages)] }))
+      .addNode("review", review).addNode("tools", new ToolNode([order])).addEdge(START, "model").addEdge("review", "tools").addEdge("tools", "model")
+      .addConditionalEdges("model", (/** @type {any} */ { messages }) => (messages.at(-1).tool_calls?.length ? "review" : END)).compile({ checkpointer });
+  }
+  /** @type {any[]} */
+  const middleware = form === "batched" || form === "per_call" ? [humanInTheLoopMiddleware({ interruptOn: { order: true }, interruptMode: form })] : [];
+  if (claims) middleware.push(toolClaims(checkpointer, { tools: ["order"] }));
+  return createAgent({ model, tools: [order], middleware, checkpointer }).graph;
+}
+
+const FORMS = ["tool", "review", "batched", "per_call"];
+const lastText = async (session) => (await session.messages()).messages.at(-1).content;
+
+/** Sessions whose runs wait for approvals, and no agent runs. The result also stands for the first session. */
+async function paused(t, form, { question = "4750 mg, please.", count = 1, ...options } = {}) {
+  const label = crypto.randomUUID(), errors = [];
+  const chats = Array.from({ length: count }, (_, i) => ({ session: clientOf(edges[0]).session(`${label}-${i}`), ordered: [] }));
+  const graphAt = (edge) => /** @type {any} */ (build(form, Object.fromEntries(chats.map(({ session, ordered }) => [session.id, ordered])), { edge, ...options }));
+  function agent(edge = 0) {
+    const stop = new AbortController(), settings = { label: `test=${label}`, signal: stop.signal, grace: 1, onError: (error) => errors.push(error) };
+    const serving = serve(clientOf(edges[edge]), graphHandler(graphAt(edge)), settings);
+    const end = () => { stop.abort(); return serving; };
+    t.after(end);
+    return end;
+  }
+  const untilAll = async (is) => {
+    for (const { session } of chats) await until(async () => errors.length || await is(session));
+    assert.deepEqual(errors, []);
+  };
+  for (const { session } of chats) {
+    await session.open({ labels: { test: label } });
+    await session.append({ id: "q", role: "user", content: question });
+  }
+  const end = agent();
+  await untilAll(async (session) => (await session.approvals()).length === question.match(/\d+/g).length);
+  await end();
+  return { ...chats[0], chats, form, agent, graphAt, untilAll, finished: () => untilAll(async (session) => !(await session.approvals({ open: true })).length) };
+}
+
+test("after a restart at a cut-off site, serve goes on as staff have decided", async (t) => {
+  const sites = await Promise.all(FORMS.map((form) => paused(t, form, { count: VERDICTS.length })));
+  await duringCut(sites[0].session, () => Promise.all(sites.map(async ({ form, chats, agent, finished }) => {
+    for (const [i, [verdict, details]] of VERDICTS.entries()) {
+      assert.deepEqual(await listed(chats[i].session), ["order"]);
+      for (let sent = 0; sent < 2; sent++) await chats[i].session.decide("call_0", verdict, details);
+    }
+    agent();
+    await finished();
+    for (const [i, [, , doses, record]] of VERDICTS.entries()) {
+      const { session, ordered } = chats[i];
+      assert.deepEqual([ordered, await recordOf(session), await listed(session)], [doses, [record], undefined], form);
+      assert.match(String((await session.message("answer-to-q")).content), doses.length ? /Ordered/ : /refused.*Too much/, form);
+    }
+  })));
+});
+
+test("two agents run parallel calls once, and then answer a later question", async (t) => {
+  await Promise.all(["tool", "batched"].map(async (form) => {
+    const { session, ordered, agent, untilAll } = await paused(t, form, { question: "1 mg and 2 mg and 3 mg" });
+    for (const edge of [0, 1]) agent(edge);
+    await session.append({ id: "later", role: "user", content: "Hello?" });
+    await session.decide("call_0", "refuse");
+    await session.decide("call_1", "approve");
+    await session.decide("call_2", "change", { arguments: { mg: 4 } });
+    await untilAll(async () => await lastText(session) === "Said: Hello?" && !await listed(session));
+    assert.deepEqual([ordered.sort(), (await recordOf(session)).sort()], [[2, 4], ["order 1 refuse refused", "order 2 approve ran 2", "order 3 change ran 4"]], form);
+  }));
+});
+
+test("a tool that needs a claim waits for the link", async (t) => {
+  const { session, ordered, agent, graphAt, untilAll, finished } = await paused(t, "batched", { claims: true });
+  const graph = graphAt(0), thread = { configurable: { thread_id: session.id } };
+  await duringCut(session, async () => {
+    agent();
+    await session.decide("call_0", "change", { arguments: { mg: 125 } });
+    await untilAll(async () => (await graph.getState(thread)).tasks.some(({ error }) => error));
+    assert.deepEqual([ordered, await listed(session)], [[], ["order"]]);
+  });
+  await finished();
+  assert.deepEqual([ordered, await recordOf(session)], [[125], ["order 4750 change ran 125"]]);
+});
+
+test("a decision does not answer a second question about its call", async (t) => {
+  const { session, ordered, agent, untilAll, finished } = await paused(t, "twice");
+  agent();
+  await session.decide("call_0", "change", { arguments: { mg: 125 } });
+  await untilAll(async () => (await session.approvals()).length === 2);
+  const [, second] = await session.approvals();
+  assert.deepEqual([second.question, second.arguments, ordered], ["Sure?", { mg: 125 }, []]);
+  await session.decide(second.call, "approve");
+  await finished();
+  assert.deepEqual([ordered, await recordOf(session)], [[125], ["order 4750 change ran 125", "order 125 approve ran 125"]]);
+});
+
+test("during a takeover the tool runs and the model does not", async (t) => {
+  await Promise.all(["review", "per_call"].map(async (form) => {
+    const { chats, agent, finished } = await paused(t, form, { count: VERDICTS.length });
+    for (const [i, [verdict, details]] of VERDICTS.entries()) {
+      await chats[i].session.takeOver("Ann");
+      await chats[i].session.decide("call_0", verdict, details);
+    }
+    agent();
+    await finished();
+    for (const [i, [, , doses, record]] of VERDICTS.entries()) {
+      const { session, ordered } = chats[i];
+      assert.deepEqual([ordered, await recordOf(session), (await session.messages()).messages.at(-1).role], [doses, [record], "tool"], form);
+    }
+  }));
+});
+
+test("a program that resumes the graph itself leaves the same record", async () => {
+  const edited = { name: "order", args: { mg: 125 } };
+  await Promise.all(/** @type {[string, unknown, string][]} */ ([
+    ["tool", "approve", "order 4750 approve ran 4750"],
+    ["tool", "no", "order 4750 refuse refused"],
+    ["review", { mg: 125 }, "order 4750 change ran 125"],
+    ["batched", { decisions: [{ type: "edit", editedAction: edited }] }, "order 4750 change ran 125"],
+    ["per_call", { type: "reject" }, "order 4750 refuse refused"],
+    ["tool", undefined, "order 4750 dropped"],
+  ]).map(async ([form, resume, record]) => {
+    const session = clientOf(edges[0]).session(crypto.randomUUID()), thread = { configurable: { thread_id: session.id } };
+    const graph = () => /** @type {any} */ (build(form, {}, { keepApprovals: false }));
+    await graph().invoke({ messages: [{ role: "user", content: "4750 mg" }] }, thread);
+    assert.deepEqual(await listed(session), ["order"], form);
+    await graph().invoke(resume ? new Command({ resume }) : { messages: [{ role: "user", content: "Forget it." }] }, thread);
+    assert.deepEqual([await recordOf(session), await listed(session)], [[record], undefined], form);
+  }));
+});
+
+test("a program cannot resume against a refusal", async (t) => {
+  const { session, ordered, graphAt } = await paused(t, "tool");
+  await session.decide("call_0", "refuse");
+  await assert.rejects(graphAt(0).invoke(new Command({ resume: "approve" }), { configurable: { thread_id: session.id } }), StaleResume);
+  assert.deepEqual(ordered, []);
+});

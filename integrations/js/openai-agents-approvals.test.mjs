@@ -1,0 +1,121 @@
+// Tools of the Agents SDK that need an approval.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { Agent, RunState, run, setTracingDisabled, tool } from "@openai/agents-core";
+import { ScriptedModel, assistantMessage, functionCall } from "@openai/agents-core/testing";
+import { z } from "zod";
+import { CausewaySession } from "@causeway-sync/client/openai-agents";
+import { VERDICTS, duringCut, listed, recordOf } from "./approvals.mjs";
+import { clientOf, edges, until } from "./cluster.mjs";
+
+setTracingDisabled(true);
+
+const ordering = (mg) => [functionCall("order", { mg }, { callId: `call_${mg}` })], done = [assistantMessage("Done.")];
+
+/** A session whose run waits for the approval of a dose. Each resume has new objects, as after a restart. */
+async function paused({ execute = async () => "Ordered.", context = undefined } = {}) {
+  const ordered = [], id = crypto.randomUUID(), history = (edge = 0) => new CausewaySession(clientOf(edges[edge]), id);
+  const order = tool({ name: "order", description: "", parameters: z.object({ mg: z.number() }), needsApproval: true,
+    execute: ({ mg }, given) => ordered.push(mg) && execute(given.context) });
+  const agentOf = (...steps) => new Agent({ name: "clinic", tools: [order], model: new ScriptedModel(steps) });
+  const result = await run(agentOf(ordering(4750)), "Paracetamol, please.", { session: history(), context });
+  await history().pause(result);
+  const go = (options = {}, edge = 0, step = done) => history(edge).resume(agentOf(step), options);
+  const told = async () => JSON.stringify((await history().getItems()).filter(({ type }) => type !== "message"));
+  return { session: clientOf(edges[0]).session(id), ordered, result, history, agentOf, go, told };
+}
+
+test("a run goes on at a cut-off site as staff have decided", async () => {
+  const chats = await Promise.all(VERDICTS.map(() => paused()));
+  await duringCut(chats.at(-1).session, async () => {
+    for (const [i, [verdict, details, doses, record]] of VERDICTS.entries()) {
+      const { session, ordered, go, told } = chats[i];
+      assert.deepEqual([await go(), await listed(session)], [null, ["order"]]);
+      for (let sent = 0; sent < 2; sent++) await session.decide("call_4750", verdict, details);
+      assert.equal((await go()).finalOutput, "Done.");
+      assert.match(await told(), doses.length ? new RegExp(`:${doses[0]}}.*Ordered`) : /refused.*Too much/);
+      assert.deepEqual([await go(), ordered, await recordOf(session), await listed(session)], [null, doses, [record], undefined]);
+      assert.deepEqual((await session.messages()).messages.map(({ role }) => role), ["user", "assistant", "tool", "assistant"]);
+    }
+  });
+});
+
+test("of several agents one goes on, and pauses again", async () => {
+  const { session, ordered, go } = await paused();
+  await session.decide("call_4750", "approve");
+  await until(async () => (await clientOf(edges[1]).session(session.id).approvals().catch(() => []))[0]?.decision);
+  const results = await Promise.all([0, 0, 1].map((edge) => go({}, edge, ordering(1))));
+  assert.deepEqual([results.filter(Boolean).length, ordered], [1, [4750]]);
+  await until(async () => (await session.approvals()).length === 2);
+  await session.decide("call_1", "change", { arguments: { mg: 2 } });
+  await go();
+  assert.deepEqual(await recordOf(session), ["order 4750 approve ran 4750", "order 1 change ran 2"]);
+});
+
+test("a tool that needs a claim waits for the link", async () => {
+  const { session, ordered, go } = await paused();
+  await duringCut(session, async () => {
+    await session.decide("call_4750", "approve");
+    assert.deepEqual([await go({ claim: ["order"] }), ordered, await listed(session)], [null, [], ["order"]]);
+  });
+  await until(() => go({ claim: ["order"] }));
+  assert.deepEqual([ordered, await listed(session)], [[4750], undefined]);
+});
+
+test("a call whose program has died does not run again", async () => {
+  const { session, ordered, go, told } = await paused({ execute: () => new Promise(() => {}) });
+  await session.decide("call_4750", "approve");
+  go();
+  await until(() => ordered.length);
+  assert.equal(await go(), null);
+  await go({ patience: 0 });
+  assert.match(await told(), /outcome is not known/);
+  assert.deepEqual([ordered, await recordOf(session)], [[4750], ["order 4750 approve ran"]]);
+});
+
+test("the result is stored if the model fails, or a person has taken over", async () => {
+  for (const takesOver of [true, false]) {
+    const { session, ordered, history, agentOf, go, told } = await paused();
+    await session.decide("call_4750", "approve");
+    if (takesOver) await session.takeOver("Ann");
+    else await assert.rejects(history().resume(agentOf()));
+    assert.deepEqual([await go(), ordered, await recordOf(session)], [null, [4750], ["order 4750 approve ran 4750"]]);
+    await session.handBack("Ann");
+    assert.match(await told(), /Ordered/);
+  }
+});
+
+test("the stored run has no context and no copy of a question, and a redaction ends it", async () => {
+  const contexts = [], context = { key: "private" }, execute = async (given) => String(contexts.push(given));
+  const kept = await paused({ context, execute });
+  await kept.session.decide("call_4750", "approve");
+  assert.doesNotMatch(JSON.stringify((await kept.session.messages()).messages.slice(1)), /private|Paracetamol/);
+  await assert.rejects(kept.go(), /had a context/);
+  await kept.go({ context });
+  assert.deepEqual(contexts, [context]);
+
+  const { session, ordered, go } = await paused();
+  await session.decide("call_4750", "approve");
+  await session.redact((await session.messages()).messages[0].id);
+  assert.deepEqual([await go(), ordered, await recordOf(session)], [null, [], ["order 4750 approve dropped"]]);
+});
+
+test("a program that resumes the run itself leaves the same record", async () => {
+  for (const [verdict, , doses, record] of VERDICTS.filter(([one]) => one !== "change")) {
+    const { session, ordered, result, history, agentOf } = await paused(), agent = agentOf(done);
+    const state = await RunState.fromString(agent, result.state.toString());
+    state[verdict === "approve" ? "approve" : "reject"](state.getInterruptions()[0]);
+    await history().pause(await run(agent, state, { session: history() }));
+    assert.deepEqual([ordered, await recordOf(session), await listed(session)], [doses, [record], undefined]);
+  }
+});
+
+test("a call of an agent that runs as a tool is changed", async () => {
+  const { ordered, agentOf } = await paused(), session = clientOf(edges[0]).session(crypto.randomUUID());
+  const history = new CausewaySession(clientOf(edges[0]), session.id);
+  const desk = (own, nested) => new Agent({ name: "desk", model: new ScriptedModel([own]), tools: [agentOf(nested).asTool({ toolName: "clinic", toolDescription: "" })] });
+  await history.pause(await run(desk([functionCall("clinic", { input: "dose" }, { callId: "outer" })], ordering(4750)), "Please.", { session: history }));
+  await session.decide("call_4750", "change", { arguments: { mg: 125 } });
+  await history.resume(desk(done, done));
+  assert.deepEqual([ordered, await recordOf(session)], [[125], ["order 4750 change ran 125"]]);
+});
