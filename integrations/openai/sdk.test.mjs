@@ -43,8 +43,12 @@ test("a stream joins a response in the background", async () => {
 test("a chat of the AI SDK is listed once, and outlasts its chain", async (t) => {
   const [edge] = process.env.CAUSEWAY_EDGES.split(" "), token = process.env.CAUSEWAY_TOKEN, client = new Client({ nodes: [edge], token });
   t.after(() => client.close());
-  const call = async (path, body) => (await fetch(`${edge}/v1/spaces/default/${path}`,
-    { method: body ? "POST" : "GET", headers: { authorization: `Bearer ${token}` }, body: JSON.stringify(body) })).json();
+  async function call(path, body) {
+    const headers = { authorization: `Bearer ${token}`, "content-type": "application/json" };
+    const answer = await fetch(`${edge}/v1/spaces/default/${path}`, { method: body ? "POST" : "GET", headers, body: JSON.stringify(body) });
+    assert.ok(answer.ok, `${path}: ${answer.status}`);
+    return answer.json();
+  }
   const listed = async (label) => (await call(`sessions?label=${label}`)).sessions.map(({ id }) => id);
   const model = createOpenAI({ baseURL: here.baseURL, apiKey: token })("responses");
   const stock = { inputSchema: jsonSchema(tools[0].parameters), execute: async () => "seven" };
