@@ -9,6 +9,7 @@
 """
 
 from ._answer import Answer, AsyncAnswer
+from ._approvals import Approval, Decision
 from ._async_client import AsyncClient
 from ._async_session import AsyncSession
 from ._blocking_session import Session
@@ -42,6 +43,7 @@ from ._waiting import Unanswered, WaitingPage, WaitingSession, unanswered
 
 __all__ = [
     "Answer",
+    "Approval",
     "AsyncAnswer",
     "AsyncClient",
     "AsyncOutbox",
@@ -50,6 +52,7 @@ __all__ = [
     "CausewayError",
     "Change",
     "Client",
+    "Decision",
     "Document",
     "ErasedEverywhere",
     "FilePart",

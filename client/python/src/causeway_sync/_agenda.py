@@ -38,6 +38,13 @@ def waits_at_endpoint(messages: Sequence[Message]) -> bool:
     return False
 
 
+def question_before(message: str, messages: Sequence[Message]) -> Message | None:
+    """The question that led to a message: the last one of a user up to it, or else the message itself."""
+    end = next((at + 1 for at, one in enumerate(messages) if one["id"] == message), len(messages))
+    earlier = list(reversed(messages[:end]))
+    return next((one for one in earlier if one["role"] == "user"), next(iter(earlier), None))
+
+
 def agenda_of(document: Document, messages: Sequence[Message], oldest: float) -> Agenda:
     """A question from before ``oldest`` is overdue."""
     agenda, known, takeover = Agenda(), marks(document), taken_over(document)

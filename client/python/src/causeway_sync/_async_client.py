@@ -136,6 +136,7 @@ class AsyncClient(AsyncTransport):
     ) -> None:
         """`Client.serve` with tasks for threads. A handler whose answer is no longer wanted is cancelled."""
         options.setdefault("space", self._core.space)
+        options.setdefault("resumes", hasattr(type(handler), "_resumes"))
         await Agent(self, handler, Settings(**options)).run_until(stop or asyncio.Event())
 
     async def call(

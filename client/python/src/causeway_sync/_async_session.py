@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import AsyncIterator, Mapping, Sequence
 from typing import Any, Literal
 
-from . import _history, _takeover, _waiting
+from . import _approvals, _history, _takeover, _waiting
 from ._answer import AsyncAnswer
+from ._approvals import Approval, State, Verdict
 from ._async_transport import AsyncTransport
 from ._core import NotDurable, Steps, T
 from ._follow import Follower
@@ -141,6 +142,38 @@ class AsyncSession:
 
     async def complete(self, tool: Tool, result: Any, *, failed: bool = False) -> Tool:
         return await self._run(self._calls.complete(tool, result, failed))
+
+    async def approvals(self, *, open: bool = False) -> list[Approval]:
+        return await self._run(_approvals.read(self._calls, open))
+
+    async def decide(
+        self,
+        call: str,
+        verdict: Verdict,
+        arguments: Any = None,
+        reason: str | None = None,
+        *,
+        message: str | None = None,
+    ) -> Approval:
+        fields = {"arguments": arguments, "reason": reason, "message": message}
+        return await self._run(_approvals.decide(self._calls, call, verdict, **fields))
+
+    async def ask_approval(
+        self,
+        call: str,
+        *,
+        tool: str | None = None,
+        arguments: Any = None,
+        message: str | None = None,
+        question: Any = None,
+    ) -> Approval:
+        fields = {"tool": tool, "arguments": arguments, "message": message, "question": question}
+        return await self._run(_approvals.ask(self._calls, call, **fields))
+
+    async def close_approval(
+        self, call: str, state: State, arguments: Any = None, *, message: str | None = None
+    ) -> Approval:
+        return await self._run(_approvals.close(self._calls, call, state, arguments=arguments, message=message))
 
     async def signal(self, signal: Mapping[str, Any]) -> None:
         await self._run(self._calls.ask("POST", "signals", body=signal))

@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, Literal
 
-from . import _history, _takeover, _waiting
+from . import _approvals, _history, _takeover, _waiting
 from ._answer import Answer
+from ._approvals import Approval, State, Verdict
 from ._blocking_transport import BlockingTransport
 from ._core import NotDurable, Steps, T
 from ._follow import Follower
@@ -120,7 +121,7 @@ class Session:
         return self._run(self._calls.edit_message(id, content, metadata))
 
     def pin(self, message: str, pinned: bool = True) -> Message:
-        """Keeps a message in the history that a model gets, or takes that pin away. The token needs the role "system"."""
+        """Keeps a message in the history that a model gets, or takes that pin away. It needs the role "system"."""
         return self._run(self._calls.ask("PATCH", "messages", message, body={"pinned": pinned}))
 
     def clear(self) -> Document:
@@ -190,6 +191,43 @@ class Session:
     def complete(self, tool: Tool, result: Any, *, failed: bool = False) -> Tool:
         """Stores what came of a claimed call."""
         return self._run(self._calls.complete(tool, result, failed))
+
+    def approvals(self, *, open: bool = False) -> list[Approval]:
+        """All approvals, or with ``open`` those that have no outcome."""
+        return self._run(_approvals.read(self._calls, open))
+
+    def decide(
+        self,
+        call: str,
+        verdict: Verdict,
+        arguments: Any = None,
+        reason: str | None = None,
+        *,
+        message: str | None = None,
+    ) -> Approval:
+        """Stores a decision; "change" takes the ``arguments`` to run. Another decision gives already_decided.
+
+        Models reuse the ids of calls. The approval's ``message`` makes sure that no later call is decided.
+        """
+        fields = {"arguments": arguments, "reason": reason, "message": message}
+        return self._run(_approvals.decide(self._calls, call, verdict, **fields))
+
+    def ask_approval(
+        self,
+        call: str,
+        *,
+        tool: str | None = None,
+        arguments: Any = None,
+        message: str | None = None,
+        question: Any = None,
+    ) -> Approval:
+        """Puts a call on the waiting list, as the adapters do. Asking again changes nothing."""
+        fields = {"tool": tool, "arguments": arguments, "message": message, "question": question}
+        return self._run(_approvals.ask(self._calls, call, **fields))
+
+    def close_approval(self, call: str, state: State, arguments: Any = None, *, message: str | None = None) -> Approval:
+        """Stores what came of an approval, and takes it off the waiting list."""
+        return self._run(_approvals.close(self._calls, call, state, arguments=arguments, message=message))
 
     def signal(self, signal: Mapping[str, Any]) -> None:
         """Says something to who follows the session at this moment: ``{"kind": "typing", "ttl": "10s"}``."""

@@ -136,6 +136,7 @@ class Client(BlockingTransport):
         twin = AsyncClient.__new__(AsyncClient)
         AsyncTransport.__init__(twin, self._setup)
         options.setdefault("space", self._core.space)
+        options.setdefault("resumes", hasattr(type(handler), "_resumes"))
         options.setdefault("concurrency", THREADS)
         asyncio.run(serve_threads(self, twin, handler, stop or threading.Event(), Settings(**options)))
 
@@ -162,7 +163,7 @@ async def serve_threads(
         def write(words: str) -> None:
             loop.call_soon_threadsafe(given._write, words)
 
-        turn = Turn(given.question, given.document, given.id, given.attempt, write, session)
+        turn = Turn(given.question, given.document, given.id, given.attempt, write, session, approvals=given.approvals)
         running = loop.run_in_executor(threads, run_handler, handler, turn)
         try:
             await asyncio.wait([running])

@@ -9,8 +9,9 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from typing import Any, Protocol
 
-from ._agenda import WINDOW, Agenda, agenda_of, followed
+from ._agenda import WINDOW, Agenda, agenda_of, followed, question_before
 from ._answer import log, say
+from ._approvals import Approval, ClaimAwaited, read_if_kept
 from ._async_session import AsyncSession
 from ._errors import CausewayError, Problem
 from ._missing import MARK, incomplete
@@ -24,6 +25,7 @@ from ._waiting import marks, pending_retry, set_waiting
 TOOL = "causeway.answer"
 ATTEMPTS = 3
 RETRY_PAUSE = 1.0  # seconds
+CLAIM_PAUSE = 2.0  # seconds between the claims of an approved call, while the core is away
 GONE = ("session_not_found", "session_erased", "session_expired", "session_ended", "message_not_found")
 
 
@@ -37,6 +39,8 @@ class Progress:
     attempts: int = 0
     rival: tuple[str, str] | None = None  # the holder and the id of another agent's claim
     rival_since: float = 0
+    approvals: list[Approval] = field(default_factory=list)  # the decided ones, if the turn resumes a run
+    awaited: ClaimAwaited | None = None  # the claim that an approved call lacks
 
 
 class Agent(Protocol):
@@ -46,7 +50,7 @@ class Agent(Protocol):
     workers: asyncio.Semaphore
     listed: dict[str, float]
 
-    async def asked_here(self, question: Message) -> bool: ...
+    async def is_here(self, origin: str) -> bool: ...
     async def handle(self, turn: AsyncTurn) -> str | None: ...
 
 
@@ -57,6 +61,7 @@ class Conversation:
         self.progress = Progress()
         self.began = time.monotonic()
         self.settled: set[tuple[str, str]] = set()  # questions and retries that are done, although no answer is here
+        self.resumed: object = None  # the decisions that the handler has had and has left open
 
     async def run(self) -> None:
         """Returns when no question is open. It raises if the token does not allow the work."""
@@ -114,6 +119,9 @@ class Conversation:
         if not self.served(document):
             return None
         agenda, known = await self.review(document), marks(document)
+        approvals = await self.decided(document)
+        if approvals and self.resumed != (approvals, taken_over(document)):
+            return await self.resume(approvals, document)
         work = {(q["id"], pending_retry(known.get(q["id"], {}))): q for q in agenda.answer + agenda.overdue}
         self.settled &= work.keys()
         unsettled = [key for key in work if key not in self.settled]
@@ -124,7 +132,7 @@ class Conversation:
             self.progress = Progress(*key)
         overdue = work[key] in agenda.overdue
         grace = (self.began if overdue else self.progress.since) + self.settings.grace - time.monotonic()
-        if grace > 0 and not await self.agent.asked_here((agenda.answer or agenda.overdue)[-1]):
+        if grace > 0 and not await self.agent.is_here((agenda.answer or agenda.overdue)[-1]["origin"]):
             return grace  # the person is at another site
         tool = await self.acquire()
         if not tool:
@@ -136,6 +144,34 @@ class Conversation:
         else:
             return await self.answer(work[key], document, tool)
         return 0
+
+    async def decided(self, document: Document) -> list[Approval]:
+        """The open approvals, if all of them have a decision."""
+        if not self.settings.resumes or document["labels"].get("waiting.approval") != "yes":
+            return []
+        self.agent.listed.setdefault(self.session.id, math.inf)  # a decision is a change of the type "complete"
+        approvals = await self.session._run(read_if_kept(self.session._calls, open=True)) or []
+        return approvals if all("decision" in one for one in approvals) else []
+
+    async def resume(self, approvals: list[Approval], document: Document) -> float:
+        """Gives the handler a turn for the decisions. Its claim is never completed: the outcomes end the work."""
+        last = max(approvals, key=lambda one: moment(one["asked_at"]))
+        retry, awaited = f"approval:{last['call']}:{last.get('message', '')}", self.progress.awaited
+        waits = awaited and (self.progress.retry, self.progress.approvals) == (retry, approvals)
+        if awaited and waits and not await self.session._run(awaited.is_claimable()):
+            return CLAIM_PAUSE
+        question = question_before(last.get("message", ""), await self.session.history())
+        if not question:
+            self.resumed = approvals, taken_over(document)
+            return 0
+        if (self.progress.question, self.progress.retry) != (question["id"], retry):
+            self.progress = Progress(question["id"], retry)
+        self.progress.approvals, self.progress.awaited = approvals, None
+        grace = self.progress.since + self.settings.grace - time.monotonic()
+        if grace > 0 and not await self.agent.is_here(last["decision"]["node"]):
+            return grace
+        tool = await self.acquire()
+        return await self.answer(question, document, tool) if tool else self.settings.patience / 3
 
     async def claim(self, over: str | None = None) -> Tool:
         """Claims the question, and gives the ledger's entry, whoever holds the claim."""
@@ -172,12 +208,12 @@ class Conversation:
     async def answer(self, question: Message, document: Document, tool: Tool) -> float:
         if self.progress.attempts == ATTEMPTS:
             await self.tell(ended=True)
-            await self.settle(failed=True)
+            await self.settle(document, failed=True)
             return 0
         self.progress.attempts += 1
         words = self.session.answer(id=answer_id(question["id"]))
         turn = AsyncTurn(question, document, words.id, self.progress.attempts, words.write, self.session)
-        self.session._calls.answering = turn.id
+        turn.approvals, self.session._calls.answering = self.progress.approvals, turn.id
         work = asyncio.create_task(self.agent.handle(turn))
         watch = asyncio.create_task(self.watch(tool, document))
         try:
@@ -192,6 +228,9 @@ class Conversation:
         if watch in first:
             watch.result()
             self.progress.attempts -= 1
+        elif isinstance(result, ClaimAwaited) and turn.approvals:
+            self.progress.attempts, self.progress.awaited = turn.attempt - 1, result
+            return CLAIM_PAUSE
         elif isinstance(result, BaseException):
             log.error("attempt %d at %s in session %s failed", turn.attempt, turn.id, self.session.id, exc_info=result)
             return RETRY_PAUSE
@@ -199,16 +238,16 @@ class Conversation:
             await self.tell(ended=True)
         elif watch not in first:  # otherwise the stream is another agent's now
             await self.store(result if isinstance(result, str) else words.text)
-            await self.settle(failed=False)
+            await self.settle(document, failed=False)
         return 0
 
     async def wanted(self, began: Document) -> bool:
         try:
-            calls, id = self.session._calls, self.progress.question
+            calls, id, resumes = self.session._calls, self.progress.question, bool(self.progress.approvals)
             question: Message = await self.session._run(calls.ask("GET", "messages", id, query=MARK))
             document = await self.document()
-            stopped = stops(document, began, answer_id(id))
-            return not question.get("redacted") and self.served(document) and not stopped
+            stopped = stops(document, began, answer_id(id), resumes)
+            return (resumes or not question.get("redacted")) and self.served(document) and not stopped
         except Problem as problem:
             if gone(problem):
                 return False
@@ -262,7 +301,12 @@ class Conversation:
             await self.write_marks({question: {"reason": reason, **({"tried": retry} if retry else {})}})
         self.settled.add((question, retry))
 
-    async def settle(self, failed: bool) -> None:
+    async def settle(self, began: Document, failed: bool) -> None:
+        if self.progress.approvals:
+            if failed:
+                await self.write_marks({self.progress.question: {"reason": "failed"}})
+            self.resumed, self.progress = (self.progress.approvals, taken_over(began)), Progress()
+            return
         await self.conclude("failed" if failed else None)
         tool = await self.claim()
         if tool["status"] != "done" and self.mine(tool) and holder(tool)[1]:

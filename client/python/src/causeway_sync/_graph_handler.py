@@ -7,13 +7,18 @@ from typing import Any, cast, overload
 
 from langchain_core.messages import AIMessageChunk, BaseMessage
 
+from ._approvals import Approval
 from ._conversation import ATTEMPTS
+from ._errors import CausewayError
 from ._saver import SaverSteps, Standing
+from ._takeover import taken_over
 from ._threads.messages import name_of
 from ._threads.publishing import CHECK, is_answer, published
-from ._threads.run import INPUT, TURN
+from ._threads.resumes import Policy, Step
+from ._threads.run import DECIDED, INPUT, TURN
 from ._turn import AsyncTurn, Turn
 
+END = "__end__"
 NOT_SPEAKING = ("tools", "before_model", "before_agent", "pre_model_hook")  # nodes that use models for other work
 
 
@@ -23,7 +28,12 @@ class GraphHandler:
     The graph's checkpointer is a `CausewaySaver`. ``context`` gives the run's context for a turn, and ``config`` is
     added to the run's config. ``streams`` says whether the words of a node's model are streamed. By default they are,
     except in nodes for tools and summaries, and in graphs with a node that checks answers or their own ``publish``.
+
+    A paused run goes on when staff have decided its approvals. ``resume`` gets a decided approval, and gives the value
+    that ``interrupt`` returns. docs/reference/clients.md has the default.
     """
+
+    _resumes = True  # the default of serve's option
 
     def __init__(
         self,
@@ -32,6 +42,7 @@ class GraphHandler:
         context: Callable[[Any], Any] | None = None,
         config: Mapping[str, Any] | None = None,
         streams: Callable[[str], bool] | None = None,
+        resume: Callable[[Approval], Any] | None = None,
     ) -> None:
         rules = getattr(graph.checkpointer, "_rules", None)
         if not rules or not rules.messages:
@@ -40,7 +51,7 @@ class GraphHandler:
         checked |= rules.publish is not published
         self._graph, self._context, self._config = graph, context, config or {}
         self._channel, self._prefix = rules.messages, graph.checkpointer._homes.prefix
-        self._keeps = rules.keep_approvals
+        self._keeps, self._value_for = rules.keep_approvals, resume
         self._has_breakpoints = bool(graph.interrupt_before_nodes or graph.interrupt_after_nodes)
         self._streams = streams or (lambda node: not checked and node.rpartition(".")[2] not in NOT_SPEAKING)
 
@@ -51,7 +62,9 @@ class GraphHandler:
     def __call__(self, turn: Turn | AsyncTurn) -> str | Awaitable[str]:
         """The result is empty, because the checkpointer stores the answer."""
         if isinstance(turn, AsyncTurn):
-            return self._answer(turn)
+            return self._aresume(turn) if turn.approvals else self._answer(turn)
+        if turn.approvals:
+            return self._resume(turn)
         config = self._config_of(turn, has_input=True)
         standing = self._attend(turn, config) if self._keeps else None
         if run := self._run(turn, self._graph.get_state(config), standing):
@@ -70,6 +83,56 @@ class GraphHandler:
             if self._keeps or self._has_breakpoints:
                 await self._aattend(turn, config)
         return ""
+
+    def _resume(self, turn: Turn) -> str:
+        """Carries out the decisions on a paused run."""
+        thread, done = self._config_of(turn, has_input=False)["configurable"]["thread_id"], list[Step]()
+        while step := self._graph.checkpointer._run(thread, SaverSteps.next_step, self._policy(turn, done)):
+            run = self._run_of_step(turn, step, done)
+            if step.action == "end":
+                self._graph.update_state(run["config"], None, as_node=END)
+                continue
+            for part in self._graph.stream(**run):
+                self._say(turn, *part)
+        return ""
+
+    async def _aresume(self, turn: AsyncTurn) -> str:
+        thread, done = self._config_of(turn, has_input=False)["configurable"]["thread_id"], list[Step]()
+        while step := await self._graph.checkpointer._arun(thread, SaverSteps.next_step, self._policy(turn, done)):
+            run = self._run_of_step(turn, step, done)
+            if step.action == "end":
+                await self._graph.aupdate_state(run["config"], None, as_node=END)
+                continue
+            async for part in self._graph.astream(**run):
+                self._say(turn, *part)
+        return ""
+
+    def _policy(self, turn: Turn | AsyncTurn, done: list[Step]) -> Policy:
+        silenced, gives_up = bool(taken_over(turn.document)), turn.attempt == ATTEMPTS and not done
+        return Policy(self._value_for, silenced, gives_up, self._has_breakpoints, turn.id)
+
+    def _run_of_step(self, turn: Turn | AsyncTurn, step: Step, done: list[Step]) -> dict[str, Any]:
+        """The arguments of the run for a step, which is added to ``done``."""
+        from langgraph.types import Command  # the saver alone needs only langgraph-checkpoint
+
+        if step in done:
+            raise CausewayError(f"the graph did not go on from the checkpoint {step.checkpoint}")
+        done.append(step)
+        config = self._config_of(turn, has_input=step.action == "restart")
+        config["configurable"].update({TURN: step.turn, DECIDED: True})
+        if step.named:
+            config["configurable"]["checkpoint_id"] = step.checkpoint
+        starts = step.action in ("answer", "restart")
+        given: Any = Command(resume=dict(step.values)) if step.values else None
+        # During a takeover the graph goes one node at a time, so that it can be ended before the model.
+        stops = {"interrupt_before" if starts else "interrupt_after": "*"} if taken_over(turn.document) else {}
+        return {
+            "input": {self._channel: list(step.results)} if starts else given,
+            "config": config,
+            "context": self._context(turn) if self._context else None,
+            "stream_mode": "messages",
+            **stops,
+        }
 
     def _attend(self, turn: Turn, config: Mapping[str, Any]) -> Standing:
         saver, thread = self._graph.checkpointer, config["configurable"]["thread_id"]

@@ -21,6 +21,7 @@ from langgraph.checkpoint.base import (
 )
 from langgraph.checkpoint.serde.base import SerializerProtocol
 
+from ._approvals import Approval
 from ._core import Pause, Steps
 from ._errors import AmbiguousResume, CausewayError, Problem, StaleResume
 from ._homes import MISSING
@@ -33,7 +34,9 @@ from ._threads.merge import Rules
 from ._threads.messages import name_of
 from ._threads.publishing import at_rest
 from ._threads.reader import BEGINNING, READ, Reader, config_of
-from ._threads.run import ASK_AGAIN, SEEN, run_of
+from ._threads.recorder import Recorder
+from ._threads.resumes import Policy, Step
+from ._threads.run import ASK_AGAIN, DECIDED, SEEN, run_of
 from ._threads.start import Start, View
 from ._threads.takeover import refuse_run
 from ._threads.thread import Draft, Thread
@@ -68,6 +71,10 @@ class SaverSteps:
     def reader(self) -> Reader:
         return Reader(self.link.home.id, self.thread, self.values, self.rules)
 
+    @property
+    def recorder(self) -> Recorder:
+        return Recorder(self.link, lambda: self.reader)
+
     def _read_all(self) -> Steps[None]:
         yield from self.link.refresh()
         yield from self.link.read_history()
@@ -99,6 +106,9 @@ class SaverSteps:
             origin = self.thread.archive.checkpoints.get(("", found.checkpoint["id"])) if found else None
             run = run_of({"configurable": config["configurable"] | (found.config["configurable"] if found else {})})
             yield from self.link.reading(lambda: approvals.check_resume(self.reader, origin, decisions, run))
+        if found and not ns and not travels:
+            values = caller.decisions if isinstance(caller, Start) else {}
+            yield from self.recorder.prepare(found, values, trusted=DECIDED in config["configurable"])
         if found and not isinstance(caller, View):
             yield from insert_files(self.link.home, [found.checkpoint["channel_values"], found.pending_writes])
         return found
@@ -221,6 +231,9 @@ class SaverSteps:
             (link.erased if continues in link.erased else link.handed).add(id)
         if (questions := config["configurable"].get(ASK_AGAIN)) and not ns and at_rest(checkpoint["channel_values"]):
             yield from self._logging(self._ask_again(questions))
+        cancels = metadata.get("source") == "input" and DECIDED not in config["configurable"]
+        if not ns and (cancels or at_rest(checkpoint["channel_values"])):
+            yield from self._logging(self.recorder.close())
         if self.thread.labelled and not ns:
             yield from self._logging(self._relabel())
         return config_of(link.home.id, ns, id)
@@ -261,17 +274,19 @@ class SaverSteps:
     def _commit(
         self, config: RunnableConfig, plan: Callable[[Draft], None], continues: str | None, tasks: Sequence[Task]
     ) -> Steps[None]:
-        """Stores a step of a run, and sets the label waiting.approval if a task asks for a decision."""
-        listed = not _place(config)[0] and (self.rules.keep_approvals or run_of(config).turn)
-        asks = listed and any(channel == INTERRUPT for task in tasks for channel, _ in task.writes)
-        if asks and continues not in self.link.erased:  # first, so that whoever sees the interrupt also sees the label
+        """Stores a step of a run, and lists the session as waiting if a task asks for a decision."""
+        asks = not _place(config)[0] and any(channel == INTERRUPT for task in tasks for channel, _ in task.writes)
+        listed = asks and bool(self.rules.keep_approvals or run_of(config).turn or DECIDED in config["configurable"])
+        if listed and continues not in self.link.erased:  # first, so that whoever sees the interrupt sees the label
             yield from self._logging(self.link.label(True))
         yield from self.link.commit(plan, continues)
         if asks:
+            yield from self._logging(self.recorder.ask(without_call=listed))
+        if listed:
             yield from self._logging(self._relabel())
 
     def _logging(self, steps: Steps[object]) -> Steps[None]:
-        """A label that cannot be written must not fail the run."""
+        """A label or an approval that cannot be written must not fail the run."""
         try:
             yield from steps
         except CausewayError as error:
@@ -281,7 +296,9 @@ class SaverSteps:
         """Returns whether the thread waits. It looks again after a write, because another run may have gone on."""
         written = None
         while written != (waits := bool((yield from self._awaited(stopped)))):
-            yield from self.link.label(written := waits)
+            written = waits
+            if waits or not (yield from self.recorder.open_approvals()):  # the last outcome removes the label
+                yield from self.link.label(waits)
         return waits
 
     def _awaited(self, stopped: bool = False) -> Steps[list[Entry]]:
@@ -293,6 +310,15 @@ class SaverSteps:
             yield from self.link.refresh()
         return any(self.rules.keep_approvals or one.get("kept") for one in (yield from self._awaited()))
 
+    def decided(self, call: str, message: Any) -> Steps[Approval | None]:
+        """The open approval of a tool call, if it has a decision."""
+        name = name_of(message) if isinstance(message, str) else None
+        own = (one for one in (yield from self.recorder.open_approvals()) if "decision" in one)
+        return next((one for one in own if (one["call"], one.get("message")) == (call, name)), None)
+
+    def next_step(self, policy: Policy) -> Steps[Step | None]:
+        return self.recorder.next_step(policy)
+
     def has_stored(self, message: str, pause: float) -> Steps[bool]:
         """Whether the session has a message. If not, it pauses, so that LangGraph can hand over its next write."""
         if name_of(message) in self.thread.conversation.lines:
@@ -301,8 +327,10 @@ class SaverSteps:
         return False
 
     def attend(self, question: str, at_breakpoint: bool) -> Steps[Standing]:
-        """Repairs the label. If an approval is kept, `serve` is told to ask again when the label has gone."""
+        """Repairs the waiting list. If an approval is kept, `serve` is told to ask again when the label has gone."""
         yield from self.link.refresh()
+        if any(map(self.thread.archive.interrupts, self.thread.heads(""))):
+            yield from self._logging(self.recorder.ask(without_call=True))
         waits = yield from self._relabel(at_breakpoint)
         if waits and self.rules.keep_approvals and self.thread.labelled:
             yield from self._ask_again([question])

@@ -19,7 +19,7 @@ from ._questions import effect, open_questions
 from ._session import path_of, sessions_call
 from ._takeover import moment
 from ._turn import AsyncTurn, Settings, handling
-from ._types import Change, Document, Message
+from ._types import Change, Document
 
 MOST_CONVERSATIONS = 1024  # in memory; further changes wait at the node
 LOOK_BACK = 7 * 24 * 3600  # seconds beyond max_age, for questions that were asked while no agent ran
@@ -111,7 +111,8 @@ class Agent:
     async def visit_older(self) -> None:
         """Reads one session at a time, so that new questions do not wait."""
         try:
-            for label in ("waiting.failed=yes", "waiting.handoff=yes"):
+            decided = ["waiting.approval=yes"] if self.settings.resumes else []
+            for label in (*decided, "waiting.failed=yes", "waiting.handoff=yes"):
                 async for document in self.sessions(label):
                     await self.visit(document["id"])
             async for document in self.sessions(self.settings.label, self.settings.max_age + LOOK_BACK):
@@ -154,10 +155,10 @@ class Agent:
         del self.active[id]
         self.room.release()
 
-    async def asked_here(self, question: Message) -> bool:
+    async def is_here(self, origin: str) -> bool:
         if self.client.node not in self.names:
             self.names[self.client.node] = (await self.client.call("GET", "/v1/identity"))["node"]
-        return question["origin"].partition("~")[0] == self.names[self.client.node]
+        return origin.partition("~")[0] == self.names[self.client.node]
 
     async def handle(self, turn: AsyncTurn) -> str | None:
         with handling(turn):

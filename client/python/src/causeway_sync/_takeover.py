@@ -49,12 +49,13 @@ def refuse_answer(calls: SessionCalls, document: Document) -> Steps[None]:
     raise Problem(409, {"code": "taken_over", "title": title})
 
 
-def stops(document: Document, began: Document, answer: str) -> bool:
+def stops(document: Document, began: Document, answer: str, resumes: bool = False) -> bool:
     """Whether a takeover stops the answer with this id. One that the answer's own handler made does not.
 
-    ``began`` is the document at the start of the answer. A takeover since then counts even if it has ended.
+    ``began`` is the document at the start of the answer. A takeover since then counts even if it has ended. A handler
+    that ``resumes`` a decided run does so during a takeover too.
     """
-    earlier = {one["id"] for one in takeovers(began) if "until" in one}
+    earlier = {one["id"] for one in takeovers(began) if resumes or "until" in one}
     return any(one["id"] not in earlier and one.get("answer") != answer for one in takeovers(document))
 
 

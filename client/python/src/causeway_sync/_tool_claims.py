@@ -8,8 +8,9 @@ from typing import Any, Protocol
 
 from langchain_core.messages import ToolMessage
 
+from ._approvals import BEGUN, CALL_CLAIM, OFFLINE, Approval, ClaimAwaited, refusal_text, verdict_of
 from ._both import Both
-from ._core import Steps
+from ._core import Steps, T
 from ._errors import Problem
 from ._homes import Home, Homes, lack_of
 from ._saver import SaverSteps
@@ -17,15 +18,11 @@ from ._threads.merge import Rules
 from ._threads.messages import is_json
 from ._types import Tool
 
-TOOL = "langgraph.call"  # in the ledger; a node reads the calling message from the arguments of such a claim
 # LangGraph stores the calling message in the background, and a claim must not overtake it, because its author may
 # decide the claim. Each look waits for the writes under way. Some messages, such as those of a subgraph, do not come.
 LOOKS, LOOK_PAUSE = 10, 0.01
 PAUSED = "paused"  # the result of a call that has stopped at an interrupt, and may be claimed again
-REFUSALS = {
-    "tool_claimed": "This call was not run here, because it was begun before. Its outcome is not known.",
-    "no_arbiter": "This call was not run, because the site is offline. Try again later.",
-}
+REFUSALS = {"tool_claimed": BEGUN, "no_arbiter": OFFLINE}
 
 
 class Saver(Protocol):
@@ -35,8 +32,8 @@ class Saver(Protocol):
     _homes: Homes
     _rules: Rules
 
-    def _run(self, thread: object, method: Callable[[SaverSteps], Steps[bool]], /) -> bool: ...
-    async def _arun(self, thread: object, method: Callable[[SaverSteps], Steps[bool]], /) -> bool: ...
+    def _run(self, thread: object, method: Callable[[SaverSteps], Steps[T]], /) -> T: ...
+    async def _arun(self, thread: object, method: Callable[[SaverSteps], Steps[T]], /) -> T: ...
 
 
 class ToolClaims:
@@ -47,8 +44,8 @@ class ToolClaims:
 
     While the core is away, a site runs the calls that it has stored since the cut, and all calls of a space that no
     other edge writes. With ``offline=True`` it runs any call, which may then run at two sites. With ``offline=False``
-    it runs none. If the saver has ``keep_approvals``, an approved call that may not run raises the node's `Problem`,
-    and can be resumed later.
+    it runs none. An approved call that may not run raises the node's `Problem`, and can be resumed later, as `serve`
+    does. For a program's own resume, that needs the saver's ``keep_approvals``.
     """
 
     def __init__(self, saver: Saver, tools: Collection[str] | None = None, *, offline: bool | None = None) -> None:
@@ -62,8 +59,9 @@ class ToolClaims:
         for _ in range(0 if self._offline else LOOKS):
             if not caller or self._saver._run(thread, lambda saver: saver.has_stored(caller, LOOK_PAUSE)):
                 break
+        decided = self._saver._run(thread, lambda saver: saver.decided(request.tool_call["id"], caller))
         approved = not self._offline and self._saver._run(thread, SaverSteps.has_approval)
-        if isinstance(claim := self._both.run(self._claim(request, approved)), ToolMessage):
+        if isinstance(claim := self._both.run(self._claim(request, approved, decided)), ToolMessage):
             return claim
         try:
             result = run(request)
@@ -80,8 +78,9 @@ class ToolClaims:
         for _ in range(0 if self._offline else LOOKS):
             if not caller or await self._saver._arun(thread, lambda saver: saver.has_stored(caller, LOOK_PAUSE)):
                 break
+        decided = await self._saver._arun(thread, lambda saver: saver.decided(request.tool_call["id"], caller))
         approved = not self._offline and await self._saver._arun(thread, SaverSteps.has_approval)
-        if isinstance(claim := await self._both.run_async(self._claim(request, approved)), ToolMessage):
+        if isinstance(claim := await self._both.run_async(self._claim(request, approved, decided)), ToolMessage):
             return claim
         try:
             result = await run(request)
@@ -104,27 +103,49 @@ class ToolClaims:
         callers = (m.id for m in reversed(messages) for one in getattr(m, "tool_calls", ()) if one["id"] == call["id"])
         return next(callers, default)
 
-    def _claim(self, request: Any, approved: bool) -> Steps[Tool | ToolMessage]:
+    def _claim(self, request: Any, approved: bool, decided: Approval | None) -> Steps[Tool | ToolMessage]:
         """The claim, or the message that takes the place of the call's run."""
-        call, home = request.tool_call, self._home(request)
-        calls = yield from home.locate()
-        if (yield from lack_of(calls)) == "session_not_found":  # LangGraph stores its checkpoints in the background
-            calls = yield from home.open()
-        # A person may edit the arguments, and a model may use an id again. So the call's message names it.
-        arguments = {"call": call["id"], "of": self._caller(request, call["args"])}
-        body = {"tool": TOOL, "arguments": arguments, "by": "agent-" + secrets.token_hex(8), "fallback": self._offline}
+        call = request.tool_call
+        if decided and verdict_of(decided) == "refuse":
+            return ToolMessage(refusal_text(decided), tool_call_id=call["id"], name=call["name"], status="error")
         try:
-            tool = yield from calls.claim("-", body, final="no_arbiter")
-            if tool.get("failed") and tool.get("result") == PAUSED:
-                tool = yield from calls.claim("-", {**body, "over": tool["claim"]["id"]}, final="no_arbiter")
+            tool = yield from self._acquire(request)
         except Problem as problem:
-            if problem.code not in REFUSALS or (approved and problem.code == "no_arbiter"):
+            if problem.code == "no_arbiter" and (approved or decided):
+                raise ClaimAwaited(problem, lambda: self._is_claimable(request)) from None
+            if problem.code not in REFUSALS:
                 raise
             tool = {"key": "", "status": "done", "failed": True, "result": REFUSALS[problem.code]}
         if tool["status"] != "done":
             return tool
         status = "error" if tool.get("failed") else "success"
         return ToolMessage(tool["result"], tool_call_id=call["id"], name=call["name"], status=status)
+
+    def _acquire(self, request: Any) -> Steps[Tool]:
+        call, home = request.tool_call, self._home(request)
+        calls = yield from home.locate()
+        if (yield from lack_of(calls)) == "session_not_found":  # LangGraph stores its checkpoints in the background
+            calls = yield from home.open()
+        # A person may edit the arguments, and a model may use an id again. So the call's message names it.
+        arguments = {"call": call["id"], "of": self._caller(request, call["args"])}
+        by = "agent-" + secrets.token_hex(8)
+        body = {"tool": CALL_CLAIM, "arguments": arguments, "by": by, "fallback": self._offline}
+        tool = yield from calls.claim("-", body, final="no_arbiter")
+        if tool.get("failed") and tool.get("result") == PAUSED:
+            tool = yield from calls.claim("-", {**body, "over": tool["claim"]["id"]}, final="no_arbiter")
+        return tool
+
+    def _is_claimable(self, request: Any) -> Steps[bool]:
+        """Whether the claim can be decided. A claim that is granted is given back for the next run."""
+        try:
+            tool = yield from self._acquire(request)
+        except Problem as problem:
+            if problem.code not in REFUSALS:
+                raise
+            return problem.code != "no_arbiter"
+        if tool["status"] != "done":
+            yield from (yield from self._home(request).locate()).complete(tool, PAUSED, True)
+        return True
 
     def _complete(self, request: Any, claim: Tool, outcome: Any) -> Steps[None]:
         result: Any = "This call has run."

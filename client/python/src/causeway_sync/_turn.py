@@ -9,6 +9,7 @@ from contextvars import ContextVar
 from dataclasses import dataclass, field
 from typing import TypedDict
 
+from ._approvals import Approval
 from ._async_session import AsyncSession
 from ._blocking_session import Session
 from ._errors import Stopped
@@ -27,6 +28,7 @@ class ServeOptions(TypedDict, total=False):
     max_age: float
     grace: float
     patience: float
+    resumes: bool
 
 
 @dataclass(frozen=True)
@@ -38,6 +40,7 @@ class Settings:
     max_age: float = 600
     grace: float = 2
     patience: float = 15
+    resumes: bool = False
 
     def __post_init__(self) -> None:
         for option in ("concurrency", "max_age", "grace", "patience"):
@@ -58,6 +61,8 @@ class _Turn:
     attempt: int
     """Counts from 1 in this process."""
     _write: Callable[[str], object]
+    approvals: list[Approval] = field(default_factory=list, kw_only=True)
+    """With the option ``resumes``: the decided approvals that the handler is to carry out and close."""
     stopped: bool = field(default=False, init=False)
     """The answer is no longer wanted."""
 

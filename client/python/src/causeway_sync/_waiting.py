@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from typing import Literal, NotRequired, TypeAlias, TypedDict, get_args
 
 from ._answer import log
+from ._approvals import Approval
 from ._core import NotDurable, Steps
 from ._errors import CausewayError, Problem
 from ._session import SessionCalls
@@ -23,6 +24,7 @@ class WaitingSession(TypedDict):
     reasons: list[Reason]
     since: str
     labels: dict[str, str]
+    approvals: NotRequired[list[Approval]]  # those without an outcome
 
 
 class WaitingPage(TypedDict):

@@ -2,13 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Collection, Mapping
 from itertools import dropwhile
 from typing import Any, TypeVar
 
+from agents import Agent, RunResult, RunResultStreaming
 from agents.items import TResponseInputItem
 from agents.memory.session_settings import SessionSettings, coerce_session_settings, resolve_session_limit
 
+from ._agent_runs import Runs
+from ._approvals import Approval
 from ._async_client import AsyncClient
 from ._both import Both
 from ._client import Client
@@ -68,6 +71,7 @@ class CausewaySession:
         # Until the next write: the last get_items found the session erased; this object erased it in order to clear it.
         self._found_erased = self._erased_here = False
         self._used = False  # this object has read or written, so a run may have begun before an erasure
+        self._runs = Runs(self, self._both, self._home, lambda: self._read(ITEMS_WITH_IDS, None))
 
     async def get_items(self, limit: int | None = None) -> list[TResponseInputItem]:
         """The history, or its latest items, in their order."""
@@ -82,7 +86,7 @@ class CausewaySession:
         During a takeover it stores a user's question and raises ``taken_over``, which ends a run before the model.
         """
         if items:
-            await self._both.run_async(self._add([dict(item) for item in items]))
+            await self._both.run_async(self._add([self._runs.with_note(dict(item)) for item in items]))
             if dict(items[-1]).get("role") == "user":
                 await self._both.run_async(self._heed_takeover([]))
 
@@ -92,6 +96,21 @@ class CausewaySession:
         """A ``session_input_callback`` that also ends a run without a question during a takeover."""
         await self._both.run_async(self._heed_takeover([dict(item) for item in new_items]))
         return history + new_items
+
+    async def pause(self, result: RunResult | RunResultStreaming) -> list[Approval]:
+        """Stores a run that waits for approvals, and puts its calls on the waiting list. Other runs are left alone."""
+        return await self._both.run_async(self._runs.pause(result))
+
+    async def resume(
+        self, agent: Agent[Any], *, claim: Collection[str] = (), patience: float = 600, **options: Any
+    ) -> RunResult | None:
+        """Goes on with a paused run whose approvals are decided. ``options`` go to ``Runner.run``.
+
+        It returns None if no run can go on. The tools named in ``claim`` wait until no other site can run them.
+        During a takeover the tools run and the model does not, and the result is None too.
+        A run that has failed, or was begun ``patience`` seconds ago, goes on without running its tools again.
+        """
+        return await self._runs.resume(agent, claim, patience, options)
 
     async def replace_items(self, items: list[TResponseInputItem]) -> None:
         """Replaces the history in one commit. What others have added since this object read it stays."""

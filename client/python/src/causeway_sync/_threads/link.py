@@ -51,12 +51,13 @@ class Link:
         self.early: dict[Place, list[Task]] = {}  # writes that came before their checkpoint
         self.handed: set[str] = set()  # the checkpoints from which runs may be going on
         self.erased: set[str] = set()  # those of them that belong to an erased session
+        self.resumed: dict[str, Any] = {}  # the values of resumes, by the keys of their asks
         self.inline = False  # see `Draft`
 
     def forget(self) -> None:
         """The session is gone. Runs that are under way must not bring it back."""
         self.erased |= self.handed
-        self.thread, self.early, self.handed = Thread(self.secret), {}, set()
+        self.thread, self.early, self.handed, self.resumed = Thread(self.secret), {}, set(), {}
 
     def refresh(self) -> Steps[None]:
         """Reads the latest state, or what is new in it."""

@@ -15,6 +15,7 @@ TURN = "__causeway_turn"  # the id of the answer that the run is to give
 INPUT = "new_input"  # the run begins with new input, so calls without a result get none
 SEEN = "__causeway_seen"  # the reader's note on the state from which the run goes on
 ASK_AGAIN = "__causeway_ask_again"  # the questions that `serve` is to take up when the run has ended
+DECIDED = "__causeway_decided"  # the run carries out the decisions that the session has
 RESOLVED = "resolved"  # the name of a conflict that the application has dealt with
 STRICT = "__pregel_strict_resume"
 

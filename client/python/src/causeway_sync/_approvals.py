@@ -1,0 +1,112 @@
+"""The approvals of a session: what a person is asked to allow, the decisions, and what came of them."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from typing import Any, Literal, NotRequired, TypeAlias, TypedDict
+
+from ._core import Steps
+from ._errors import Problem
+from ._session import SessionCalls
+
+Verdict: TypeAlias = Literal["approve", "change", "refuse"]
+State: TypeAlias = Literal["ran", "refused", "dropped"]
+
+# The tool of a claim that names a call and its message. A site that stored the call during a cut decides such a claim.
+CALL_CLAIM = "langgraph.call"
+
+# What a model gets in place of a tool's result.
+REFUSED = "A reviewer refused this call, so it was not run."
+OFFLINE = "This call was not run, because the site is offline. Try again later."
+BEGUN = "This call was not run here, because it was begun before. Its outcome is not known."
+UNSUPPORTED = "This call was not run, because the reviewer's decision cannot be applied to it."
+
+
+class Decision(TypedDict):
+    """What a person has decided."""
+
+    verdict: Verdict
+    arguments: NotRequired[Any]  # of a change
+    reason: NotRequired[str]
+    by: NotRequired[str]
+    at: str
+    node: str
+
+
+class Outcome(TypedDict):
+    """What came of an approval."""
+
+    state: State
+    arguments: NotRequired[Any]  # with which the tool ran
+    at: NotRequired[str]
+
+
+class Approval(TypedDict):
+    """A tool call or a question that needs a person's decision."""
+
+    call: str
+    message: NotRequired[str]
+    tool: NotRequired[str]
+    arguments: NotRequired[Any]  # as the model proposed them
+    question: NotRequired[Any]
+    asked_at: str
+    status: Literal["waiting", "decided", "closed"]
+    decision: NotRequired[Decision]  # the one that counts
+    decisions: NotRequired[list[Decision]]  # several, if sites decided during a cut
+    outcome: NotRequired[Outcome]
+    redacted: NotRequired[bool]
+
+
+class ClaimAwaited(Problem):
+    """An approved call cannot be claimed yet. ``is_claimable`` asks again, and runs nothing."""
+
+    def __init__(self, refusal: Problem, is_claimable: Callable[[], Steps[bool]]) -> None:
+        super().__init__(refusal.status, refusal.body)
+        self.is_claimable = is_claimable
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        return Problem, (self.status, self.body)
+
+
+def verdict_of(approval: Approval) -> Verdict | None:
+    return approval["decision"]["verdict"] if "decision" in approval else None
+
+
+def arguments_to_run(approval: Approval) -> Any:
+    return approval["decision"]["arguments"] if verdict_of(approval) == "change" else approval.get("arguments")
+
+
+def refusal_text(approval: Approval) -> str:
+    reason = approval["decision"].get("reason")
+    return f"{REFUSED} Reason: {reason}" if reason else REFUSED
+
+
+def read(calls: SessionCalls, open: bool) -> Steps[list[Approval]]:
+    page: dict[str, list[Approval]] = yield from calls.ask("GET", "approvals", query={"open": "true" if open else None})
+    return page["approvals"]
+
+
+def read_if_kept(calls: SessionCalls, open: bool) -> Steps[list[Approval] | None]:
+    """Returns None at a node of 0.7.0, which keeps no approvals."""
+    try:
+        return (yield from read(calls, open))
+    except Problem as problem:
+        if problem.status not in (404, 405) or problem.code.startswith("session_"):
+            raise
+    return None
+
+
+def ask(calls: SessionCalls, call: str, **fields: Any) -> Steps[Approval]:
+    return calls.ask("PUT", "tools", call, "approval", body=_given(fields))
+
+
+def decide(calls: SessionCalls, call: str, verdict: Verdict, **fields: Any) -> Steps[Approval]:
+    return calls.ask("POST", "tools", call, "decision", body={"verdict": verdict, **_given(fields)})
+
+
+def close(calls: SessionCalls, call: str, state: State, **fields: Any) -> Steps[Approval]:
+    return calls.ask("POST", "tools", call, "outcome", body={"state": state, **_given(fields)})
+
+
+def _given(fields: Mapping[str, Any]) -> dict[str, Any]:
+    return {name: value for name, value in fields.items() if value is not None}

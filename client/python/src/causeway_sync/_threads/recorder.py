@@ -1,0 +1,116 @@
+"""Keeps the approvals of a session in step with its thread; see `asks`, `outcomes` and `resumes`."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from dataclasses import asdict
+from typing import Any
+
+from langgraph.checkpoint.base import CheckpointTuple
+
+from .. import _approvals
+from .._approvals import Approval
+from .._core import Steps
+from .._errors import Problem, StaleResume
+from . import asks, outcomes, resumes
+from .link import Link
+from .reader import Reader
+from .thread import Draft
+
+
+class Recorder:
+    def __init__(self, link: Link, reader: Callable[[], Reader]) -> None:
+        self.link, self.reader = link, reader
+
+    def open_approvals(self) -> Steps[list[Approval]]:
+        if not self.link.thread.labelled:
+            return []
+        return (yield from _approvals.read_if_kept((yield from self.link.home.locate()), open=True)) or []
+
+    def ask(self, without_call: bool) -> Steps[None]:
+        """Records what the interrupts ask, and then closes what the run has left behind.
+
+        A question that is about no tool call is recorded only with ``without_call``.
+        """
+        link, calls = self.link, (yield from self.link.home.locate())
+        known = (yield from _approvals.read_if_kept(calls, open=False)) if self.reader().rules.messages else None
+        if known is None:
+            return
+
+        def read() -> list[asks.Request]:
+            reader = self.reader()
+            return [one for entry in asks.paused(reader) for one in asks.requests_of(reader, entry, known)]
+
+        requests = [one for one in (yield from link.reading(read)) if one.tool or without_call]
+        lacking = [one for one in requests if not any(map(one.ask.names, known))]
+
+        def plan(draft: Draft) -> None:
+            for ask in (one.ask for one in lacking):
+                about = {"ns": "", "id": ask.checkpoint, "task": ask.task, "path": "", "at": link.thread.tick()}
+                entry = {"kind": "writes", **about, "writes": [], "asks": [asdict(ask)]}
+                draft.entries.append(link.thread.archive.pack(entry))
+
+        if lacking:  # first the names, so that whoever gets a decision can find its interrupt
+            yield from link.commit(plan, lacking[0].ask.checkpoint)
+        for one in lacking:
+            fields = {"tool": one.tool, "arguments": one.arguments, "question": one.question}
+            yield from _approvals.ask(calls, one.ask.name, message=one.ask.message or None, **fields)
+        passed = [one for one in known if not any(request.ask.names(one) for request in requests)]
+        yield from self._close([one for one in passed if one["status"] != "closed"])
+        yield from link.refresh()
+
+    def close(self) -> Steps[None]:
+        """Records the outcomes of a run that has ended or was cancelled.
+
+        Until then an approval stays open, so that `serve` finds the run after a crash. The decision of a program that
+        resumes by itself is recorded here too. Any earlier, it would make `serve` resume the same run.
+        """
+        if approvals := (yield from self.open_approvals()):
+            yield from self._close(approvals)
+            yield from self.link.refresh()
+
+    def _close(self, approvals: list[Approval]) -> Steps[None]:
+        if not approvals:
+            return
+        link, calls = self.link, (yield from self.link.home.locate())
+        yield from link.read_history()
+        closings = list(outcomes.closings(self.reader(), approvals, link.resumed)) if link.thread.heads("") else []
+        for approval, given, state, arguments in closings:
+            call, message = approval["call"], approval.get("message") or None
+            try:
+                if given:
+                    fields = {"arguments": given.arguments, "reason": given.reason, "message": message}
+                    yield from _approvals.decide(calls, call, given.verdict, **fields)
+            except Problem as problem:
+                if problem.code != "already_decided":  # the outcome then shows what was run all the same
+                    raise
+            if state:
+                yield from _approvals.close(calls, call, state, arguments=arguments, message=message)
+
+    def prepare(self, found: CheckpointTuple, values: Mapping[str, Any], trusted: bool) -> Steps[None]:
+        """Applies the stored decisions to a paused state. ``values`` are those of a resume; see `Start.decisions`."""
+        link, reader = self.link, self.reader()
+        entry = link.thread.archive.checkpoints.get(("", found.checkpoint["id"]))
+        if not entry or not (stored := asks.stored_asks(reader, [entry])):
+            return
+        known = yield from _approvals.read_if_kept((yield from link.home.locate()), open=False)
+        approvals = asks.with_approvals(stored, known or [])
+        resumes.apply_changes(found.checkpoint, reader.rules.messages or "", approvals)
+        requests = yield from link.reading(lambda: asks.requests_of(self.reader(), entry, ()))
+        for ask in (one.ask for one in requests if one.ask in approvals and {one.ask.interrupt, ""} & values.keys()):
+            value = values.get(ask.interrupt, values.get(""))
+            if not trusted and resumes.contradicts(value, ask, approvals[ask]):
+                raise StaleResume(link.home.id)
+            link.resumed[ask.key] = value
+
+    def next_step(self, policy: resumes.Policy) -> Steps[resumes.Step | None]:
+        """The next call of the graph that the decisions allow."""
+        yield from self.link.refresh()
+        approvals = yield from self.open_approvals()
+        if not any("decision" in one for one in approvals):
+            return None
+        yield from self.link.read_history()
+        step = resumes.next_step(self.reader(), approvals, policy)
+        if not step:  # a program may have died between the end of its run and the outcomes
+            yield from self._close(approvals)
+        return step
