@@ -11,6 +11,29 @@ import (
 	"github.com/causeway-sync/causeway/internal/session/views"
 )
 
+// Approval is the record of one tool call, or one question, that a person has
+// to decide.
+//
+//	type Approval struct {
+//		Call          string          `json:"call"`
+//		Message       string          `json:"message,omitempty" doc:"that made the call; if none did, the last one when the approval was asked for"`
+//		Tool          string          `json:"tool,omitempty"`
+//		Arguments     json.RawMessage `json:"arguments,omitempty" doc:"as proposed"`
+//		Question      json.RawMessage `json:"question,omitempty"`
+//		AskedAt       time.Time       `json:"asked_at"`
+//		Status        string          `json:"status" enum:"waiting,decided,closed"`
+//		Decision      *Decision       `json:"decision,omitempty" doc:"the one that counts: a refusal before all others, else the earliest"`
+//		Decisions     []*Decision     `json:"decisions" doc:"the earliest first; several if sites decided without knowing of each other"`
+//		Outcome       *Outcome        `json:"outcome,omitempty" doc:"a run before all others, else the earliest"`
+//		OtherOutcomes []*Outcome      `json:"other_outcomes,omitempty" doc:"those that differ from outcome"`
+//		Redacted      bool            `json:"redacted,omitempty" doc:"a redaction of the message has removed arguments, question and reasons, and has closed the approval"`
+//
+//		// Has unexported fields.
+//	}
+//
+//	func (a *Approval) Texts() []*json.RawMessage
+//	    Texts returns the JSON that clients wrote into the approval. It may refer to
+//	    large values.
 type Approval = approvals.Approval
 
 // Change is one op as clients see it in a list of changes, or a stretch of
@@ -78,6 +101,22 @@ type Change = engine.Change
 //		Others []Variant `json:"others"`
 //	}
 type Conflict = engine.Conflict
+
+// Decision is a person's answer to an Approval.
+//
+//	type Decision struct {
+//		Verdict   string          `json:"verdict" enum:"approve,change,refuse"`
+//		Arguments json.RawMessage `json:"arguments,omitempty" doc:"with change: what is to be run"`
+//		Reason    json.RawMessage `json:"reason,omitempty" doc:"a string"`
+//		By        string          `json:"by,omitempty" doc:"the actor of the request, or else the subject of its token"`
+//		Subject   string          `json:"subject,omitempty" doc:"of the token, where it let the client write under another name"`
+//		At        time.Time       `json:"at"`
+//		Node      string          `json:"node"`
+//	}
+//
+//	func (d *Decision) Says(verdict session.ApprovalStep, arguments []byte) bool
+//	    Says reports whether the decision has this verdict and these arguments.
+type Decision = approvals.Decision
 
 // Document is a session as clients see it.
 //
@@ -178,6 +217,16 @@ type Message = engine.Message
 //		By        string          `json:"by,omitempty"`
 //	}
 type OpenCall = engine.OpenCall
+
+// Outcome says how an Approval ended.
+//
+//	type Outcome struct {
+//		State     string          `json:"state" enum:"ran,refused,dropped"`
+//		Arguments json.RawMessage `json:"arguments,omitempty" doc:"what was run"`
+//		At        time.Time       `json:"at,omitzero" doc:"absent if a redaction has dropped the approval"`
+//		Node      string          `json:"node,omitempty"`
+//	}
+type Outcome = approvals.Outcome
 
 // Owner is the node at which the latest user message was written, as far as
 // this replica knows. Other nodes can still write. Their messages are marked
