@@ -5,12 +5,17 @@
 // answer was asked for again, and ai-sdk-stale.js what is an older copy.
 
 import { GONE, batches, codeOf, digest, textsIn } from "./adapter.js";
+import { hasApprovals, recordApprovals, refuseDecided, runDecided } from "./ai-sdk-approvals.js";
 import { Branches } from "./ai-sdk-branches.js";
+import { filesIn, standsForFile, uiPartsOf } from "./ai-sdk-files.js";
+import { withoutItemIds, withoutStaleIds } from "./ai-sdk-ids.js";
 import { callsIn, furthest, isOlder, mayLag, seenOf, withCallsOf } from "./ai-sdk-stale.js";
 import { publish, replay, resume } from "./ai-sdk-stream.js";
-import { Problem } from "./causeway.js";
+import { Problem, takenOver } from "./causeway.js";
+import { insertFiles } from "./file-parts.js";
 import { readHistory } from "./history.js";
 import { locate, namesOf, textOfId } from "./names.js";
+import { isSilenced, refuseAnswer } from "./takeover.js";
 
 const GLANCE = 500; // ms in which a node fetches a stream from another site
 const NAME = /^[A-Za-z0-9][A-Za-z0-9._:-]{0,127}$/; // of messages in causeway
@@ -24,26 +29,38 @@ const AFTER_ERASURE = "after_erasure"; // true in the context of a session that 
 export function chatStore(client, { open = {} } = {}) {
   const sessionOf = (chatId) => locate(client, textOfId(chatId), open), seen = seenOf(client);
 
-  async function createChat() {
+  async function createChat({ labels = undefined } = {}) {
     const id = crypto.randomUUID();
-    await (await sessionOf(id)).open(open);
+    await (await sessionOf(id)).open(labels ? { ...open, labels: { ...open.labels, ...labels } } : open);
     return id;
   }
 
   async function loadChat(chatId) {
     const id = textOfId(chatId), session = await sessionOf(id), all = await read(client, session);
-    const conflicts = all.some(mayLag) ? (await session.document({ missing: "mark" })).conflicts : [];
-    const messages = new Branches(all).shown().filter(readable).map((message) => uiMessageOf(furthest(message, conflicts)));
+    const shown = await shownIn(session, all), withFiles = new Set(shown.filter((message) => filesIn(message).length));
+    await insertFiles(client, session, [...withFiles]);
+    const saved = shown.map((message) => ({ ...uiMessageOf(message), ...(withFiles.has(message) && { parts: uiPartsOf(message.content) }) }));
+    const messages = await withoutStaleIds(client, saved);
     seen.loaded(id, messages);
     return messages;
   }
 
   async function saveChat({ chatId, messages }) {
+    await saveList(chatId, messages);
+    if (messages.at(-1)?.role !== "user") return;
+    const session = await sessionOf(chatId);
+    if (await isSilenced(session)) await refuseAnswer(session);
+  }
+
+  async function saveList(chatId, messages) {
     for (const id = textOfId(chatId); ;) {
       const session = await sessionOf(id), all = await read(client, session);
       await refuseErased(id, messages, all);
       try {
         await save(client, session, messages, all);
+        if (hasApprovals(all) || hasApprovals(messages.map(({ id, parts }) => ({ id, content: parts })))) {
+          await recordApprovals(session, all, await shownIn(session, await read(client, session)));
+        }
         return seen.holds(id, all.length ? all.filter(({ redacted }) => !redacted).map(uiMessageOf) : messages);
       } catch (error) {
         if (GONE.includes(error.code)) await reopen(id, messages, error.code === "session_erased");
@@ -65,6 +82,18 @@ export function chatStore(client, { open = {} } = {}) {
     await (await sessionOf(id)).open(erased ? { ...open, context: { ...open.context, [AFTER_ERASURE]: true } } : open);
   }
 
+  /** @param {import("./ai-sdk.js").Continuation} continuation */
+  async function continueChat({ chatId, ...options }) {
+    const session = await sessionOf(chatId), shown = async () => shownIn(session, await read(client, session));
+    const write = async (id, content) => {
+      const old = await session.message(id);
+      await edit(session, old, { content, metadata: { ui: {}, ...old.metadata } });
+    };
+    const finished = await runDecided(session, { shown, write }, options);
+    if (!finished.length || !finished.includes((await shown()).at(-1)?.id)) return null;
+    return takenOver(await session.document({ missing: "mark" })) ? null : loadChat(chatId);
+  }
+
   const streamChat = async ({ chatId, stream }) => publish(await sessionOf(chatId), stream, (id) => NAME.test(id ?? ""));
 
   async function resumeChat(chatId, { after = undefined, wait = 10_000 } = {}) {
@@ -79,7 +108,13 @@ export function chatStore(client, { open = {} } = {}) {
     }
   }
 
-  return { createChat, loadChat, saveChat, streamChat, resumeChat };
+  return { createChat, loadChat, saveChat, continueChat, streamChat, resumeChat };
+}
+
+/** The stored messages that a page gets. */
+async function shownIn(session, all) {
+  const conflicts = all.some(mayLag) ? (await session.document({ missing: "mark" })).conflicts : [];
+  return new Branches(all).shown().filter(readable).map((message) => furthest(message, conflicts));
 }
 
 /** Whether a chat is erased, or was begun again after an erasure. */
@@ -99,6 +134,7 @@ async function wasErased(client, id) {
 async function save(client, session, messages, all) {
   const branches = new Branches(all);
   const stored = new Map(all.map((message) => [message.id, message])), wanted = messagesOf(messages, stored);
+  await refuseDecided(session, all, wanted);
   // A list that begins with a new answer is not the whole chat. At the beginning, that answer would replace others.
   const [first] = wanted, last = branches.shown().at(-1);
   if (first?.role === "assistant" && !stored.has(first.id) && last?.role === "user") first.parent = first.metadata.ui.after = last.id;
@@ -139,13 +175,14 @@ async function edit(session, old, wanted) {
 }
 
 /** The edit that brings a page's message into the stored one, or nothing if the page has no news. */
-function editOf(old, { content, metadata: { ui } }) {
+function editOf(old, { content: given, metadata: { ui } }) {
   if (old.redacted) return undefined;
+  const files = filesIn(old).length && given.some(standsForFile) ? filesIn(old) : [], content = files.length ? given.filter((part) => !standsForFile(part)) : given;
   const shown = uiMessageOf(old), older = isOlder(content, shown.parts);
   const next = older ? { ...shown, parts: withCallsOf(content, shown.parts) } : { parts: content, metadata: ui.metadata };
   if (textOf(next) === textOf(shown)) return undefined;
   const metadata = old.metadata?.ui ? { ui: { ...old.metadata.ui, metadata: next.metadata } } : old.metadata;
-  return { content: next.parts, ...(metadata && { metadata }) };
+  return { content: [...next.parts, ...files], ...(metadata && { metadata }) };
 }
 
 /** Appends messages and gives the refusals. What follows a refused message is put behind the last one that was stored. */
@@ -183,7 +220,7 @@ function hidden(stored, wanted) {
 }
 
 /** What a page can change of a message. */
-const textOf = ({ parts, metadata = undefined }) => JSON.stringify([parts, metadata]);
+const textOf = ({ parts, metadata = undefined }) => JSON.stringify([withoutItemIds(parts), metadata]);
 
 /** @returns {Promise<any[]>} messages whose content and metadata have the SDK's form, or that of another client */
 async function read(client, session) {
@@ -215,10 +252,10 @@ function messagesOf(messages, stored) {
 
 const madeName = (id, after, parts) => `ui-${digest(JSON.stringify([id, after, id ? "" : parts]))}`;
 
-/** Another client's message without text, such as a tool call, is left out: it would have no parts. */
-const readable = ({ content, metadata }) => metadata?.ui || textsIn(content).length;
+/** Another client's message without text or files, such as a tool call, is left out: it would have no parts. */
+const readable = (message) => message.metadata?.ui || textsIn(message.content).length || filesIn(message).length;
 
-/** Text is all that is taken from other clients. */
+/** Of other clients' messages it takes the text. loadChat adds the files. */
 function uiMessageOf({ id, role, content, metadata }) {
   const ui = metadata?.ui;
   if (ui) return { id: ui.id === "" ? id : ui.id ?? id, role, parts: content, ...(ui.metadata !== undefined && { metadata: ui.metadata }) };

@@ -9,6 +9,7 @@ from datetime import datetime
 from typing import Any
 
 from ._core import NotDurable, Steps
+from ._errors import Problem
 from ._session import SessionCalls
 from ._types import Document, Message
 from ._waiting import list_handoff
@@ -41,12 +42,20 @@ def taken_over(document: Document) -> Mapping[str, str] | None:
     return next((one for one in reversed(takeovers(document)) if "until" not in one), None)
 
 
-def stops(document: Document, began: Document, answer: str) -> bool:
+def refuse_answer(calls: SessionCalls, document: Document) -> Steps[None]:
+    """Raises ``taken_over``, and lists the session as waiting. An adapter calls it when the question is stored."""
+    yield from list_handoff(calls, bool(taken_over(document)), document)
+    title = "a person has taken over the conversation, so no model answers"
+    raise Problem(409, {"code": "taken_over", "title": title})
+
+
+def stops(document: Document, began: Document, answer: str, resumes: bool = False) -> bool:
     """Whether a takeover stops the answer with this id. One that the answer's own handler made does not.
 
-    ``began`` is the document at the start of the answer. A takeover since then counts even if it has ended.
+    ``began`` is the document at the start of the answer. A takeover since then counts even if it has ended. A handler
+    that ``resumes`` a decided run does so during a takeover too.
     """
-    earlier = {one["id"] for one in takeovers(began) if "until" in one}
+    earlier = {one["id"] for one in takeovers(began) if resumes or "until" in one}
     return any(one["id"] not in earlier and one.get("answer") != answer for one in takeovers(document))
 
 
