@@ -77,6 +77,8 @@ type (
 		ToolChoice         any               `json:"tool_choice,omitempty"`
 		Text               map[string]any    `json:"text,omitempty" doc:"its format is binding"`
 		MaxOutputTokens    int               `json:"max_output_tokens,omitempty"`
+		Stop               any               `json:"stop,omitempty" doc:"a string, or an array of strings; the answer ends before the first"`
+		ParallelToolCalls  bool              `json:"parallel_tool_calls,omitempty" default:"true"`
 		Truncation         string            `json:"truncation,omitempty" enum:"auto,disabled"`
 		Stream             bool              `json:"stream,omitempty"`
 		Background         bool              `json:"background,omitempty"`
