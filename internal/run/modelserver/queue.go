@@ -85,9 +85,13 @@ func (p *Pool) callInTurn(ctx context.Context, r *Request, c *candidate, body []
 // awaitTurn returns nil when the call may start. The wait is no silence of the server. It ends early if another server
 // is the better choice.
 func (p *Pool) awaitTurn(ctx context.Context, c *candidate) error {
+	wentDown := func() bool { return len(c.next) > 0 && p.isDown(c.server) }
 	for {
 		select {
 		case <-c.place.start:
+			if wentDown() { // the call ahead may have ended for a dead link
+				return errWentDown
+			}
 			return nil
 		case <-ctx.Done():
 			return ctx.Err()
@@ -96,7 +100,7 @@ func (p *Pool) awaitTurn(ctx context.Context, c *candidate) error {
 		if p.anyUp(c.earlier) {
 			return errEarlierIsBack
 		}
-		if len(c.next) > 0 && p.isDown(c.server) {
+		if wentDown() {
 			return errWentDown
 		}
 	}

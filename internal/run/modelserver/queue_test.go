@@ -261,3 +261,22 @@ func TestLineBehindAHangingCallEndsWithItsSilence(t *testing.T) {
 		all.Wait()
 	})
 }
+
+func TestWaitingTurnDoesNotCallAServerThatHasJustGoneDown(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		p := newSlotServer(4, 8192, 200).open(t, slotSite, slotCloud)
+		q := p.queueOf(&server{Server: slotSite})
+		q.room, q.roomUntil = 1, time.Now().Add(rememberRoom)
+		ahead := q.join(1)
+		wait := askAtOnce(t, p, 1, 50, "large")
+		synctest.Wait()
+		p.checked(p.all()[0], errDeadLink)
+		began := time.Now()
+		ahead.leave()
+		wait()
+		if waited := time.Since(began); waited > 0 {
+			t.Errorf("the turn has waited %v for a server that is down", waited)
+		}
+	})
+}
