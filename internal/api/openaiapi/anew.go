@@ -31,7 +31,8 @@ func (m *emitter) fragment(visible bool) (items []*sentItem, seen, replaceable b
 	}
 	seen = slices.ContainsFunc(items, func(it *sentItem) bool { return !m.r.chat || it.hasWords() }) // chunks show no reasoning
 	format := fieldsOf(fieldsOf(m.t.request["text"])["format"]).text("type")
-	return items, seen, !seen || visible && (format == "" || format == "text")
+	freeText := (format == "" || format == "text") && !responses.BindsForm(m.t.request)
+	return items, seen, !seen || visible && freeText
 }
 
 // mayAnew is [modelserver.Request].MayAnew.

@@ -59,6 +59,7 @@ func TestWhenTheNextServerAnswersAnew(t *testing.T) {
 		"setting off":  {halfText, false, object{"stream": true}, []string{"!At six.", "response.failed"}},
 		"call":         {halfCall, true, object{"stream": true}, []string{"!At six.", "response.failed"}},
 		"structured":   {halfText, true, object{"stream": true, "text": object{"format": object{"type": "json_object"}}}, []string{"!At six.", "response.failed"}},
+		"grammar":      {halfText, true, object{"stream": true, "grammar": "root ::= [a-z]+"}, []string{"!At six.", "response.failed"}},
 	} {
 		t.Run(name, func(t *testing.T) { cutFixture(t, c.chunk, c.visible).ask("When?", c.request).is(200, c.want...) })
 	}

@@ -57,8 +57,12 @@ func IsBinding(name string, value json.RawMessage) bool {
 // the answer, picks the vendor, or turns the operator's logs off.
 func NeedsBackend(fields Fields) bool {
 	provider := providerWishes(fields[providerField])
-	return provider["only"] != nil || provider["order"] != nil || asksFor(fields[noLogField]) ||
-		slices.ContainsFunc(formFields, func(name string) bool { return asksFor(fields[name]) })
+	return provider["only"] != nil || provider["order"] != nil || asksFor(fields[noLogField]) || BindsForm(fields)
+}
+
+// BindsForm reports whether a request constrains its answer with a grammar or the like.
+func BindsForm(fields Fields) bool {
+	return slices.ContainsFunc(formFields, func(name string) bool { return asksFor(fields[name]) })
 }
 
 // providerWishes returns the members of provider that limit who gets or keeps the text.

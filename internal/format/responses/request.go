@@ -72,6 +72,9 @@ func (r *Request) Stream(unique string) Stream {
 }
 
 func (r *Request) hint(name, field string, value json.RawMessage) {
+	if name == "stop" && r.cutoff.keepStop { // most servers would remove the sequence
+		return
+	}
 	if r.cutoff.applies(name) {
 		name = ""
 	}

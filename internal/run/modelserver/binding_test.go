@@ -46,6 +46,19 @@ func TestNodeAppliesARefusedStop(t *testing.T) {
 	}
 }
 
+func TestServerCannotRemoveAStopSequenceThatIsToStay(t *testing.T) {
+	t.Parallel()
+	s, calls := recording(t, func(bool, string) http.HandlerFunc { return works })
+	r := request(t, `{"stop":"Be brief","include_stop_str_in_output":true,"instructions":"Be brief"}`)
+	r.Chat = true
+	words := responses.Text(wantAnswer(t, open(t, noProbes, s), r, "m", false).Output)
+	if !strings.HasSuffix(words, "Be brief") {
+		t.Errorf("the answer does not end with the stop sequence: %s", words)
+	}
+	_, body := calls()
+	wantTexts(t, body, `!"stop"`)
+}
+
 func TestFormIsNeverDropped(t *testing.T) {
 	t.Parallel()
 	r := request(t, `{"guided_choice":["yes","no"],"top_k":3,"bad_words":[]}`)
