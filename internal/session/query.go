@@ -83,6 +83,8 @@ type ModelPage struct {
 	Last   string // role of the last message other than a system message, or empty
 	Open   []OpenCall
 	Left   int // instructions that did not fit
+	// KeptIDs names the messages in Wire if earlier ones may be missing. Otherwise it is nil.
+	KeptIDs []string
 	// Needed are the tokens of the question's text, and of the messages that stay whatever [Query].Tokens is.
 	Needed int
 	// Shortened says that texts of the last turn were cut.

@@ -115,6 +115,9 @@ func (e *Endpoint) history(ctx context.Context, t *turn, room *session.Allowance
 	}
 	all, instructions := page.Tokens+modelapi.Tokens(t.view.past.bytes()), modelapi.Tokens(len(t.request["instructions"]))
 	t.view.cutsInput = page.CutsInput
+	if t.view.stored {
+		t.backlog.keptIDs = page.KeptIDs
+	}
 	switch truncation {
 	case "auto":
 	case "disabled":

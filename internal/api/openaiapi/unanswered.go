@@ -31,7 +31,9 @@ type backlog struct {
 	listed    bool            // the session has the label of [waiting.Failed]
 	hasRoom   bool            // for that label
 	questions []string        // ids of messages
-	covered   map[string]bool // those of the questions that the turn's answer deals with
+	covered   map[string]bool // those of the questions that the turn's answer deals with in any case
+	inView    map[string]bool // those that the model gets, unless fitting leaves them out
+	keptIDs   []string        // of the last history that was read; see [session.ModelPage]
 	failed    bool            // no model has answered the turn
 }
 
@@ -40,8 +42,13 @@ func (b *backlog) remaining(rec *record) []string {
 	if !b.listed && !b.failed { // staff have dealt with them
 		return nil
 	}
-	ids := slices.DeleteFunc(slices.Clone(b.questions), func(id string) bool { return rec.answered() && b.covered[id] })
+	ids := slices.DeleteFunc(slices.Clone(b.questions), func(id string) bool { return rec.answered() && b.dealsWith(id) })
 	return ids[:min(len(ids), latestMessages)] // the oldest are enough to keep the session on the list
+}
+
+// dealsWith reports whether the turn's answer ends the wait of a question.
+func (b *backlog) dealsWith(id string) bool {
+	return b.covered[id] || b.inView[id] && (b.keptIDs == nil || slices.Contains(b.keptIDs, id))
 }
 
 // keepQuestion stores the input of a turn that the models have failed with an error, and returns the error for the client.
@@ -119,7 +126,7 @@ func (e *Endpoint) readBacklog(ctx context.Context, t *turn, doc *session.Docume
 	}
 	first := b.covered == nil
 	if first {
-		b.covered = map[string]bool{}
+		b.covered, b.inView = map[string]bool{}, map[string]bool{}
 	}
 	b.version, b.listed = doc.Version, waiting.Failed.In(doc.Labels)
 	b.hasRoom = len(session.WithoutFallback(doc.Labels)) < session.MaxLabels
@@ -133,8 +140,10 @@ func (e *Endpoint) readBacklog(ctx context.Context, t *turn, doc *session.Docume
 	for i := range u.all {
 		msg := &u.all[i]
 		b.questions = append(b.questions, msg.ID)
-		if getsSession || msg.Redacted || u.replied[msg.ID] || t.view.resends(msg) {
+		if msg.Redacted || u.replied[msg.ID] {
 			b.covered[msg.ID] = true
+		} else if getsSession || t.view.resends(msg) {
+			b.inView[msg.ID] = true
 		}
 	}
 	if first && len(u.all) > 0 {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"image"
 	"image/png"
+	"io"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -315,5 +316,56 @@ func TestDeletingAResponseTakesItsFailedQuestion(t *testing.T) {
 		}
 		f.do("DELETE", "/responses/"+response, nil).is(200)
 		f.get("sessions/"+id+"/messages").is(200, "!secret")
+	}
+}
+
+func TestExpiredLinkOfAFailedQuestionDoesNotEndTheChat(t *testing.T) {
+	f := newFixture(t)
+	cloud := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		body, err := io.ReadAll(r.Body)
+		if err == nil && !f.down.Load() && bytes.Contains(body, []byte("expired.png")) {
+			http.Error(w, `{"error":{"code":"invalid_image_url","message":"Error while downloading the image."}}`, http.StatusBadRequest)
+			return
+		}
+		r.Body = io.NopCloser(bytes.NewReader(body))
+		f.model(w, r)
+	}))
+	t.Cleanup(cloud.Close)
+	pool, err := modelserver.New(t.Context(), modelserver.Config{"chat": {
+		{URL: cloud.URL, API: "chat", Model: "large", Spaces: []string{"*"}, Media: "links"},
+	}}, modelserver.Options{FirstProbe: time.Hour})
+	f.check(err)
+	t.Cleanup(pool.Close)
+	f.options.Models = pool
+	f.start()
+	photo := []object{{"role": "user", "content": []object{{"type": "input_text", "text": "rash"},
+		{"type": "input_image", "image_url": "https://photos.test/expired.png"}}}}
+	for _, how := range []string{"conversation", "previous_response_id"} {
+		id := f.conversation()
+		in := object{"conversation": id}
+		first := f.ask("one", in).id()
+		if how == "previous_response_id" {
+			in = object{how: first}
+		}
+		in["truncation"] = "auto" // only a fitted history loses links
+		f.down.Store(true)
+		f.ask(photo, in).is(503)
+		f.down.Store(false)
+		f.ask(photo, in).is(400, "invalid_image_url")
+		f.ask("Hello?", in).is(200, "rash", "left out", "Hello?").ignored("history")
+	}
+}
+
+func TestQuestionThatFittingLeavesOutStillWaits(t *testing.T) {
+	f := smallFallback(t, 1000)
+	for question, label := range map[string]string{"Is it urgent?": "!waiting", ingredients[:2000]: "waiting.failed"} {
+		id := f.conversation()
+		in := object{"conversation": id}
+		f.do("POST", "sessions/"+id+"/messages", object{"messages": smallTalk(40)}).is(201)
+		f.down.Store(true)
+		f.ask(question, in).is(503)
+		f.down.Store(false)
+		f.ask(ingredients[len(ingredients)-1500:], in).is(200).ignored("history")
+		f.get("sessions/"+id).is(200, label)
 	}
 }

@@ -8,10 +8,10 @@ import (
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 )
 
-// EarlierLinks returns the links to pictures and files that stand before the model's last output in a history of either
-// API, the oldest first. A link that occurs twice has its later place.
-func EarlierLinks(history []json.RawMessage) (links []string) {
-	for _, message := range history[:lastQuestion(history)] {
+// Links returns the links to pictures and files in a history of either API, the oldest first. A link that occurs twice
+// has its later place.
+func Links(history []json.RawMessage) (links []string) {
+	for _, message := range history {
 		replaceParts(message, nil, func(part json.RawMessage) bool {
 			if link := linkOf(members(part)); link != "" {
 				links = append(slices.DeleteFunc(links, func(other string) bool { return other == link }), link)
@@ -22,14 +22,14 @@ func EarlierLinks(history []json.RawMessage) (links []string) {
 	return links
 }
 
-// WithoutLinks returns a history with a note in place of some of its [EarlierLinks].
+// WithoutLinks returns a history with a note in place of some of its [Links].
 func WithoutLinks(history []json.RawMessage, links []string, chat bool) []json.RawMessage {
 	if len(links) == 0 {
 		return history
 	}
 	history = slices.Clone(history)
 	isNamed := func(part json.RawMessage) bool { return slices.Contains(links, linkOf(members(part))) }
-	for i, message := range history[:lastQuestion(history)] {
+	for i, message := range history {
 		if changed := replaceParts(message, noteFor(chat), isNamed); changed != nil {
 			history[i] = changed
 		}

@@ -58,17 +58,17 @@ func (m Media) WithNotes(history []json.RawMessage, chat bool) (_ []json.RawMess
 
 // Check returns the error of [Media.Filter]. It reads only what follows the model's last output.
 func (m Media) Check(history []json.RawMessage) error {
-	_, err := m.Filter(history[lastQuestion(history):], true)
+	_, err := m.Filter(LastQuestion(history), true)
 	return err
 }
 
-// lastQuestion returns the index behind the model's last output.
-func lastQuestion(history []json.RawMessage) int {
+// LastQuestion returns the messages behind the model's last output.
+func LastQuestion(history []json.RawMessage) []json.RawMessage {
 	first := len(history)
 	for first > 0 && !byModel(history[first-1]) {
 		first--
 	}
-	return first
+	return history[first:]
 }
 
 func byModel(message json.RawMessage) bool {

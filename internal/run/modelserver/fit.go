@@ -24,8 +24,16 @@ type Added struct {
 	// InputLinks returns the links to pictures and files that the client has sent with this request.
 	InputLinks func() []string
 	// Question has the client's own items if unanswered questions of earlier turns stand before them. The pictures and files
-	// of those questions exclude no server, or else one photo would end a chat for the whole outage.
+	// of those questions exclude no server, and their links may be left out. Otherwise one photo would end a chat.
 	Question []json.RawMessage
+}
+
+// ownLinks returns the links in a history that belong to the current request, and are never left out.
+func (a *Added) ownLinks(history []json.RawMessage) []string {
+	if a.Question != nil {
+		return responses.Links(a.Question)
+	}
+	return append(a.InputLinks(), responses.Links(responses.LastQuestion(history))...)
 }
 
 // digest stands for a chat or a link, so that a server's state has nothing that an erasure would have to find.
@@ -91,8 +99,8 @@ func (f *fit) history(c *candidate) ([]json.RawMessage, error) {
 	if c.Media != responses.LinkedMedia || f.chat == (digest{}) {
 		return c.Media.Filter(history, c.route == chatRoute)
 	}
-	own := f.request.Added.InputLinks()
-	links := slices.DeleteFunc(responses.EarlierLinks(history), func(link string) bool { return slices.Contains(own, link) })
+	own := f.request.Added.ownLinks(history)
+	links := slices.DeleteFunc(responses.Links(history), func(link string) bool { return slices.Contains(own, link) })
 	newestDead := cmp.Or(f.learned.deadLink, f.known.deadLink)
 	dead := 1 + slices.IndexFunc(links, func(link string) bool { return sha256.Sum256([]byte(link)) == newestDead })
 	f.links, f.lacksLinks = links[dead:], dead > 0

@@ -34,6 +34,9 @@ func (v *modelView) page(toEnd bool) (p session.ModelPage, err error) {
 		p.Messages = v.messagesOf(units, running)
 		return p, nil
 	}
+	if p.Next != "" || v.q.SkipAway {
+		p.KeptIDs = idsIn(units)
+	}
 	steps, err := v.relate(units)
 	if err == nil {
 		err = v.fill(units, steps)
@@ -44,6 +47,17 @@ func (v *modelView) page(toEnd bool) (p session.ModelPage, err error) {
 	wire := modelapi.Join(modelapi.API(v.q.For), steps)
 	p.Wire, p.System, p.Prompt = wire.Messages, wire.System, uint64(wire.Prompt)
 	return p, nil
+}
+
+// idsIn returns the ids of the messages in units, with those of their tool results.
+func idsIn(units []unit) []string {
+	ids := make([]string, 0, sum(units).count)
+	for _, u := range units {
+		for i := range u.list {
+			ids = append(append(ids, u.list[i].id), u.list[i].closedBy()...)
+		}
+	}
+	return ids
 }
 
 // missingIn returns the files of the large values that the units lack. A unit with large values is never kept for
