@@ -19,7 +19,7 @@ from langgraph.types import Command, interrupt
 
 from conftest import EDGES
 from test_agents import Model, Shop, approvals, await_cut, keeper, listed, saver, served
-from test_approvals import desk, say
+from test_approvals import desk, say, say_and_wait
 from test_langgraph import until
 from test_serving import agent as serving
 from test_threads import CLIENTS, apart, share_space, shown, thread
@@ -247,6 +247,22 @@ def test_a_program_cannot_resume_against_a_refusal(name: str) -> None:
     with pytest.raises(StaleResume):
         graph.invoke(Command(resume={"decisions": [{"type": "approve"}]}), thread(name))
     assert till.ran == []
+
+
+@pytest.mark.parametrize("redacts", [False, True])
+def test_an_approval_that_nobody_can_decide_holds_up_no_question(name: str, redacts: bool) -> None:
+    till, chat = Till(), CLIENTS[0].session(name)
+    with served(name, GraphHandler(till.graph("batched", keeper()))):
+        say_and_wait(name, "pay:1")
+        say(name, "hello")
+        (asked,) = waiting(name)
+        if redacts:
+            chat.redact(asked["message"])
+        else:
+            chat.close_approval(asked["call"], "dropped")
+        until(lambda: "done" in shown(name) and not listed(name))
+    assert till.ran == []
+    till.check_prompts()
 
 
 def test_new_input_drops_an_approval(name: str) -> None:

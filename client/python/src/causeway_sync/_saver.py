@@ -331,6 +331,8 @@ class SaverSteps:
         yield from self.link.refresh()
         if any(map(self.thread.archive.interrupts, self.thread.heads(""))):
             yield from self._logging(self.recorder.ask(without_call=True))
+            if (yield from self.recorder.is_dropped()):
+                return Standing(waits=False, read=False)
         waits = yield from self._relabel(at_breakpoint)
         if waits and self.rules.keep_approvals and self.thread.labelled:
             yield from self._ask_again([question])

@@ -116,6 +116,10 @@ def requests_of(reader: Reader, entry: Entry, approvals: Sequence[Approval]) -> 
     return found
 
 
+def pending_requests(reader: Reader, approvals: Sequence[Approval]) -> list[Request]:
+    return [one for entry in paused(reader) for one in requests_of(reader, entry, approvals)]
+
+
 def _unnamed_requests(reader: Reader, entry: Entry) -> Iterator[Request]:
     archive, decode = reader.thread.archive, reader.values.decode
     interrupts = archive.interrupts(entry)

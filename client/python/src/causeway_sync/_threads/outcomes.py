@@ -15,8 +15,7 @@ from .asks import (
     given_values,
     has_list,
     messages_of,
-    paused,
-    requests_of,
+    pending_requests,
     stored_asks,
     with_approvals,
     written_results,
@@ -69,7 +68,7 @@ def closings(reader: Reader, approvals: Sequence[Approval], values: Mapping[str,
     ``values`` has the values of resumes by the keys of their asks. LangGraph may store those after the run's end.
     """
     archive, head = reader.thread.archive, reader.thread.heads("")[0]
-    pending = {one.ask.key for entry in paused(reader) for one in requests_of(reader, entry, ())}
+    pending = {one.ask.key for one in pending_requests(reader, ())}
     earlier = sorted((archive.checkpoints[place] for place in archive.ancestry([head])), key=lambda one: one["id"])
     for ask, approval in with_approvals(stored_asks(reader, earlier), approvals).items():
         if ask.key in pending:

@@ -36,12 +36,8 @@ class Recorder:
         known = (yield from _approvals.read_if_kept(calls, open=False)) if self.reader().rules.messages else None
         if known is None:
             return
-
-        def read() -> list[asks.Request]:
-            reader = self.reader()
-            return [one for entry in asks.paused(reader) for one in asks.requests_of(reader, entry, known)]
-
-        requests = [one for one in (yield from link.reading(read)) if one.tool or without_call]
+        pending = yield from link.reading(lambda: asks.pending_requests(self.reader(), known))
+        requests = [one for one in pending if one.tool or without_call]
         lacking = [one for one in requests if not any(map(one.ask.names, known))]
 
         def plan(draft: Draft) -> None:
@@ -58,6 +54,14 @@ class Recorder:
         passed = [one for one in known if not any(request.ask.names(one) for request in requests)]
         yield from self._close([one for one in passed if one["status"] != "closed"])
         yield from link.refresh()
+
+    def is_dropped(self) -> Steps[bool]:
+        """Whether nobody can decide the thread's interrupts, because a redaction or staff closed their approvals."""
+        link = self.link
+        known = (yield from _approvals.read_if_kept((yield from link.home.locate()), open=False)) or []
+        requests = yield from link.reading(lambda: asks.pending_requests(self.reader(), known))
+        closed = [one for one in known if one["status"] == "closed"]
+        return bool(requests) and all(any(map(one.ask.names, closed)) for one in requests)
 
     def close(self) -> Steps[None]:
         """Records the outcomes of a run that has ended or was cancelled.
