@@ -73,16 +73,18 @@ export async function pause(history, result) {
   await result.completed; // of a streamed run
   const { session, canonical } = history, { interruptions = [] } = result;
   if (!interruptions.length && !Object.keys(result.runContext.toJSON().approvals).length) return [];
-  const items = await history.items(), open = await approvalsOf(session, true);
-  if (!open) return [];
+  const items = await history.items(), calls = items.filter(({ item }) => isCall(item)), open = await approvalsOf(session, true);
+  if (interruptions.length && !calls.length) throw new UserError("the session lacks the call that needs an approval: give this session to the run");
+  if (!open) {
+    if (interruptions.length) console.warn(`causeway: the node keeps no approvals, so the run of session ${session.id} is not stored`);
+    return [];
+  }
   for (const approval of open.filter((one) => hasResult(items, one))) {
     const approved = result.runContext.isToolApproved({ toolName: approval.tool, callId: approval.call });
     const ran = result.newItems.findLast(({ rawItem }) => rawItem.type === "function_call" && rawItem.callId === approval.call)?.rawItem;
     if (approved !== undefined) await conclude(session, approval, { state: approved ? "ran" : "refused", arguments: ran ? argumentsOf(ran) : approval.arguments });
   }
   if (!interruptions.length) return [];
-  const calls = items.filter(({ item }) => isCall(item));
-  if (!calls.length) throw new UserError("the session lacks the call that needs an approval: give this session to the run");
   // The call of an agent that runs as a tool is not in the session.
   const asked = interruptions.map((one) => {
     const call = callOf(one.rawItem);
@@ -99,6 +101,24 @@ export async function pause(history, result) {
   const approvals = [];
   for (const { call, ...body } of asked) approvals.push(await session.askApproval(call, body));
   return approvals;
+}
+
+/**
+ * Moves the results of a paused run before the questions that came during the pause. Models want a result behind its call.
+ * @template {{ id: string, item: any, paused?: unknown }} Entry
+ * @param {Entry[]} items
+ */
+export function withLateResults(items) {
+  const ordered = [...items];
+  for (const holder of items.filter(({ paused }) => paused)) {
+    const start = ordered.indexOf(holder), before = ordered.findLastIndex(({ item }, at) => at < start && item.role === "user");
+    let end = ordered.findIndex(({ item }, at) => at > start && item.role === "user");
+    for (const call of end < 0 ? [] : ordered.slice(before + 1, end).filter(({ item }) => isCall(item) && item.callId)) {
+      const from = ordered.indexOf(call), next = ordered.findIndex(({ item }, at) => at > from && item.callId === call.item.callId);
+      if (next > end && !isCall(ordered[next].item)) ordered.splice(end++, 0, ...ordered.splice(next, 1));
+    }
+  }
+  return ordered;
 }
 
 /** @param {{ id: string, item: any }[]} items @param {Approval} approval */

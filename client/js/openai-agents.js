@@ -10,7 +10,7 @@ import { Known, keptOf, replacedOf } from "./compaction.js";
 import { inlineFile, insertFiles } from "./file-parts.js";
 import { readHistory } from "./history.js";
 import { locate, textOfId } from "./names.js";
-import { pause, resume } from "./openai-agents-pauses.js";
+import { pause, resume, withLateResults } from "./openai-agents-pauses.js";
 import { Erased, MOST_MESSAGES, appendInBatch, reopen, replaceMessages } from "./replace.js";
 import { isSilenced, refuseAnswer } from "./takeover.js";
 
@@ -236,9 +236,9 @@ export class CausewaySession {
       for (const message of messages.reverse()) {
         for (const id of message.metadata?.operation?.replaces ?? []) replaced.add(id);
         if (message.redacted || replaced.has(message.id)) continue;
-        found.push(...itemsOf(message).reverse().map((item) => ({ id: message.id, item })));
+        found.push(...itemsOf(message).reverse().map((item) => ({ id: message.id, item, paused: message.metadata?.paused })));
       }
-      if (found.length >= limit || messages.length < last) return found.slice(0, limit).reverse();
+      if (found.length >= limit || messages.length < last) return withLateResults(found.slice(0, limit).reverse());
     }
   }
 

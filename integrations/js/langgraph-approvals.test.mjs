@@ -107,16 +107,18 @@ test("two agents run parallel calls once, and then answer a later question", asy
 });
 
 test("a tool that needs a claim waits for the link", async (t) => {
-  const { session, ordered, agent, graphAt, untilAll, finished } = await paused(t, "batched", { claims: true });
-  const graph = graphAt(0), thread = { configurable: { thread_id: session.id } };
-  await duringCut(session, async () => {
+  const sites = await Promise.all(["tool", "batched"].map((form) => paused(t, form, { claims: true })));
+  await duringCut(sites[0].session, () => Promise.all(sites.map(async ({ form, session, ordered, agent, graphAt, untilAll }) => {
+    const graph = graphAt(0);
     agent();
     await session.decide("call_0", "change", { arguments: { mg: 125 } });
-    await untilAll(async () => (await graph.getState(thread)).tasks.some(({ error }) => error));
-    assert.deepEqual([ordered, await listed(session)], [[], ["order"]]);
-  });
-  await finished();
-  assert.deepEqual([ordered, await recordOf(session)], [[125], ["order 4750 change ran 125"]]);
+    await untilAll(async () => (await graph.getState({ configurable: { thread_id: session.id } })).tasks.some(({ error }) => error));
+    assert.deepEqual([ordered, await listed(session)], [[], ["order"]], form);
+  })));
+  for (const { form, session, ordered, finished } of sites) {
+    await finished();
+    assert.deepEqual([ordered, await recordOf(session)], [[125], ["order 4750 change ran 125"]], form);
+  }
 });
 
 test("a decision does not answer a second question about its call", async (t) => {

@@ -52,6 +52,14 @@ test("of several agents one goes on, and pauses again", async () => {
   assert.deepEqual(await recordOf(session), ["order 4750 approve ran 4750", "order 1 change ran 2"]);
 });
 
+test("a result follows its call, although the customer has written during the pause", async () => {
+  const { session, history, agentOf, go } = await paused();
+  await run(agentOf(done), "Hello?", { session: history() });
+  await session.decide("call_4750", "approve");
+  await go();
+  assert.deepEqual((await history().getItems()).map((item) => item.role ?? item.type), ["user", "function_call", "function_call_result", "user", "assistant", "assistant"]);
+});
+
 test("a tool that needs a claim waits for the link", async () => {
   const { session, ordered, go } = await paused();
   await duringCut(session, async () => {
