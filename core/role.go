@@ -41,6 +41,10 @@ func (c role) Edges() []service.EdgeStatus {
 
 func (c role) IsAway(edge string) bool { return c.reports.IsAway(edge) }
 
+func (c role) EdgesUsing(edges []service.EdgeStatus, spaces []string) []service.EdgeStatus {
+	return c.reports.Using(edges, spaces)
+}
+
 func (c role) EdgesHeard(space string, since time.Time) bool {
 	return c.reports.HeardSince(space, since)
 }

@@ -84,11 +84,13 @@ func conversationCommands() commandGroup {
 			with a byte order mark.`,
 		examples: []string{"causeway import --space shop day.jsonl", "causeway import --label user=ann conversations.json"},
 	}, {
-		name: "export", run: runExport, summary: "Export the conversations of a space as JSON lines",
+		name: "export", run: runExport, summary: "Export the conversations of a space or a person, as JSON lines or CSV",
 		details: `With --out, attachments go into the directory FILE.files, and those of an earlier export are removed
-			from it. The exit status is 1 if a session or a file is left out.`,
+			from it. The exit status is 1 if a space, a session or a file is left out. Sites that are away and may
+			hold more are named, and do not change the exit status.`,
 		examples: []string{
-			"causeway export --space shop --label user=ann --out ann.jsonl",
+			"causeway export --all-spaces --label user=ann --out ann.jsonl",
+			"causeway export --all-spaces --from 2030-01-01 --until 2030-01-31 --format csv --out january.csv",
 			"causeway export --space shop --format openai --label model.fallback=yes --out review.jsonl",
 		},
 	}, {

@@ -6,28 +6,23 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"iter"
 	"net/http"
 	"net/url"
-	"strings"
+	"strconv"
 	"sync/atomic"
 	"time"
 
 	"github.com/causeway-sync/causeway/client"
 	"github.com/causeway-sync/causeway/internal/format/chatfile"
-	"github.com/causeway-sync/causeway/internal/run/lifecycle"
+	"github.com/causeway-sync/causeway/internal/format/rows"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/excerpt"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
 // exportAhead is how many sessions are read while one is written.
 const exportAhead = 8
-
-// A node that is new, or was away, is given so long to get the rest of the space from the core.
-const (
-	wholeEvery    = 250 * time.Millisecond
-	wholePatience = 10 * time.Minute
-)
 
 func runExport(ctx context.Context, args []string, std streams) error {
 	var node nodeFlags
@@ -37,37 +32,48 @@ func runExport(ctx context.Context, args []string, std streams) error {
 	var gaps gapFlags
 	gaps.bind(fs, "do not wait for sessions and files that the node lacks, and succeed without them")
 	asJSON := fs.Bool("json", false, "print the summary as JSON")
-	label := fs.String("label", "", "`KEY=VALUE` export only the sessions with this label")
-	name := fs.String("session", "", "`ID` export only this session")
-	format := fs.String("format", formatCauseway, "`causeway|openai` whole sessions, or only what was said, in OpenAI's chat format")
-	if err := parseFlags(fs, args); err != nil {
+	ex := &exporter{}
+	fs.StringVar(&ex.label, "label", "", "`KEY=VALUE` export only the sessions with this label, and no other asker's turns")
+	fs.StringVar(&ex.name, "session", "", "`ID` export only this session")
+	all := fs.Bool("all-spaces", false, "export from all spaces")
+	fs.Func("from", "`DATE` only messages from this day on (UTC), such as 2030-01-31, or from a time like 2030-01-31T12:00:00Z",
+		dateFlag(&ex.dates.From, 0))
+	fs.Func("until", "`DATE` only messages up to the end of this day, or up to this time", dateFlag(&ex.dates.Until, 24*time.Hour-1))
+	fs.StringVar(&ex.format, "format", formatCauseway,
+		"`causeway|openai|csv|rows` whole sessions; what was said, in OpenAI's chat format; or a row for each message, as CSV or JSON lines")
+	err := parseFlags(fs, args)
+	switch {
+	case err != nil:
 		return err
-	}
-	if *format != formatCauseway && *format != formatOpenAI {
-		return usagef("export: --format: got %q, want %s or %s", *format, formatCauseway, formatOpenAI)
-	}
-	if *label != "" && (*name != "" || labels{}.set(*label) != nil) {
+	case ex.format != formatCauseway && ex.format != formatOpenAI && !rows.IsFormat(ex.format):
+		return usagef("export: --format: got %q, want causeway, openai, csv or rows", ex.format)
+	case ex.label != "" && (ex.name != "" || labels{}.set(ex.label) != nil):
 		return usagef("export: want either --label KEY=VALUE or --session NAME, or neither")
+	case *all && (ex.name != "" || given(fs, "space")):
+		return usagef("export: --all-spaces goes without --space and --session")
+	case !ex.dates.Until.IsZero() && ex.dates.Until.Before(ex.dates.From):
+		return usagef("export: --until is before --from")
 	}
-	client, err := node.client()
-	if err != nil {
+	if ex.client, err = node.client(); err != nil {
 		return err
 	}
-	ex := &exporter{client: client, space: node.space, label: *label, name: *name, format: *format}
 	ex.hurried.Store(gaps.partial)
 	if ex.once, err = node.client(); err != nil {
 		return err
 	}
 	ex.once.Tries = 1
-	if *label != "" && !given(fs, "space") {
-		if err := checkOnlySpace(ctx, client, "export", node.space, *label); err != nil {
+	if !*all {
+		ex.space, ex.spaceImplied = node.space, !given(fs, "space")
+		pointOutSpace(ctx, ex.once, ex.space, std.err)
+	}
+	if ex.label != "" && ex.spaceImplied {
+		if err := checkOnlySpace(ctx, ex.client, "export", ex.space, ex.label); err != nil {
 			return err
 		}
 	}
-	pointOutSpace(ctx, ex.once, node.space, std.err)
 	summary := std.err
 	begun := time.Now()
-	if *name == "" {
+	if ex.name == "" {
 		if err := ex.awaitWhole(ctx, std.err); err != nil {
 			return err
 		}
@@ -82,7 +88,7 @@ func runExport(ctx context.Context, args []string, std streams) error {
 		return err
 	}
 	err = ex.report(summary, std.err, begun, *asJSON)
-	if err == nil && !gaps.accepted() && (ex.behind || len(ex.away)+len(ex.missing)+ex.left > 0) {
+	if err == nil && !gaps.accepted() && (ex.list.Behind || len(ex.list.NotCovered)+len(ex.away)+len(ex.missing)+ex.left > 0) {
 		return errors.New("the export is not whole; --partial accepts that")
 	}
 	return err
@@ -90,8 +96,8 @@ func runExport(ctx context.Context, args []string, std streams) error {
 
 // report names what was left out, and prints the summary.
 func (ex *exporter) report(summary, warnings io.Writer, begun time.Time, asJSON bool) error {
-	if ex.behind {
-		fmt.Fprintln(warnings, "sessions or messages may not be in the output: the node has not got all of the space from the core or another region")
+	if err := ex.reportSelection(warnings); err != nil {
+		return err
 	}
 	for _, id := range ex.away {
 		fmt.Fprintf(warnings, "session %s is not in the output: the node could not fetch its older messages or large values from the core\n", id)
@@ -113,56 +119,68 @@ func (ex *exporter) report(summary, warnings io.Writer, begun time.Time, asJSON 
 	return err
 }
 
-// exporter writes the sessions of a space, sorted by id.
+// exporter writes sessions, sorted by space and id.
 type exporter struct {
-	client               *client.Client
-	once                 *client.Client  // tries a call once
-	hurried              atomic.Bool     // the export no longer waits for what the node lacks
-	behind               bool            // the node lacked a part of the space
-	away                 []string        // sessions that are left out, because their history is away
-	missing              []protocol.File // attachments and large values that the node could not get
-	space, format        string
-	label, name          string          // select sessions; empty: all
-	files                string          // directory for files; empty: they are left out
-	left                 int             // files that were
-	saved                map[string]bool // the files of this export; true if an earlier one had left the file
+	client       *client.Client
+	once         *client.Client // tries a call once
+	format       string
+	space        string // empty: all
+	spaceImplied bool   // no flag has chosen the space
+	label, name  string // select sessions; empty: all
+	dates        excerpt.Range
+
+	list                 service.ExportList // the first page, which says what the export may lack
+	hurried              atomic.Bool        // the export does not wait for what the node lacks
+	away                 []string           // sessions that are left out, because their history is away
+	missing              []protocol.File    // attachments and large values that the node could not get
+	files                string             // directory for files; empty: they are left out
+	left                 int                // files that were
+	saved                map[string]bool    // the files of this export; true if an earlier one had left the file
+	shared, expired      int                // sessions with the label
 	conversations, turns int64
 }
 
 // fetched is one session read, or why not.
 type fetched struct {
 	chatfile.Conversation
-	chat *chatfile.Chat // in OpenAI's format; Conversation then has only the id
-	gone bool           // erased or expired since it was listed, or nothing for the format
-	away bool           // left out, since its history is; err says more
-	err  error
+	entry excerpt.Entry
+	chat  *chatfile.Chat // in OpenAI's format; Conversation then has only the id
+	rows  []rows.Row     // in a flat format
+	gone  bool           // erased or expired since it was listed, or nothing for the format
+	away  bool           // left out, since its history is; err says more
+	err   error
 }
 
-// line returns what is written of the session, and its number of messages.
+// line returns the session with the files that it names, and its number of messages.
 func (f *fetched) line() (line any, turns int) {
-	if f.chat != nil {
+	switch {
+	case f.chat != nil:
 		return f.chat, len(f.chat.Messages)
+	case f.rows != nil:
+		return &f.Conversation, len(f.rows)
 	}
 	return &f.Conversation, len(f.Turns)
 }
 
-// awaitWhole waits until the node has all that the core has of the space. It notes if that does not happen in time.
-func (ex *exporter) awaitWhole(ctx context.Context, say io.Writer) error {
-	end := time.Now().Add(wholePatience)
-	for told := false; ; told = true {
-		var page struct{ Behind bool }
-		err := apiGet(ctx, ex.client, client.Path(ex.space, "", "/sessions?limit=1"), &page)
-		ex.behind = page.Behind
-		if err != nil || !ex.behind || ex.hurried.Load() || time.Now().After(end) {
-			return err
-		}
-		if !told {
-			fmt.Fprintln(say, "a part of the space is still on its way from the core or another region: waiting for it (--partial does not)")
-		}
-		if lifecycle.Sleep(ctx, wholeEvery) != nil {
-			return context.Cause(ctx)
-		}
+// print writes a session in the format of the export.
+func (ex *exporter) print(ctx context.Context, w io.Writer, f *fetched) error {
+	line, turns := f.line()
+	if err := ex.addFiles(ctx, f.entry.Space, &f.Conversation, line); err != nil {
+		return err
 	}
+	ex.conversations++
+	ex.turns += int64(turns)
+	if f.entry.Shared {
+		ex.shared++
+	}
+	if f.rows == nil {
+		return printJSON(w, line)
+	}
+	lines, err := rows.Encode(ex.format, f.rows)
+	if err == nil {
+		_, err = w.Write(lines)
+	}
+	return err
 }
 
 func (ex *exporter) write(ctx context.Context, w io.Writer) error {
@@ -171,6 +189,9 @@ func (ex *exporter) write(ctx context.Context, w io.Writer) error {
 	defer wait()
 	defer cancel()
 	buffered := bufio.NewWriterSize(w, 64<<10)
+	if _, err := buffered.WriteString(rows.Header(ex.format)); err != nil {
+		return err
+	}
 	for slot := range results {
 		c := <-slot
 		if c.away {
@@ -181,32 +202,19 @@ func (ex *exporter) write(ctx context.Context, w io.Writer) error {
 		if c.gone || c.away {
 			continue
 		}
-		line, turns := c.line()
-		if err := ex.addFiles(ctx, &c.Conversation, line); err != nil {
+		if err := ex.print(ctx, buffered, &c); err != nil {
 			return err
 		}
-		if err := printJSON(buffered, line); err != nil {
-			return err
-		}
-		ex.conversations++
-		ex.turns += int64(turns)
 	}
 	if ctx.Err() != nil { // the list of sessions may have been cut off
 		return context.Cause(ctx)
 	}
+	if ex.conversations+int64(len(ex.away)) == 0 && ex.spaceImplied && ex.label+ex.name == "" {
+		if err := ex.checkEmptyDefault(ctx); err != nil {
+			return err
+		}
+	}
 	return buffered.Flush()
-}
-
-// selected yields the sessions to export, by name.
-func (ex *exporter) selected(ctx context.Context) iter.Seq2[session.Document, error] {
-	if ex.name == "" {
-		return ex.client.Sessions(ctx, ex.space, client.SessionFilter{Label: ex.label, ByName: true})
-	}
-	return func(yield func(session.Document, error) bool) {
-		var doc session.Document
-		err := apiGet(ctx, ex.client, client.Path(ex.space, ex.name, "?missing=mark"), &doc)
-		yield(doc, err)
-	}
 }
 
 // readAhead reads sessions a few at a time and gives them in the order of their names, in
@@ -217,7 +225,7 @@ func (ex *exporter) readAhead(ctx context.Context) (results <-chan chan fetched,
 	go func() {
 		defer close(ended)
 		defer close(queue)
-		for d, err := range ex.selected(ctx) {
+		for entry, err := range ex.selected(ctx) {
 			slot := make(chan fetched, 1)
 			select {
 			case queue <- slot:
@@ -228,7 +236,7 @@ func (ex *exporter) readAhead(ctx context.Context) (results <-chan chan fetched,
 				slot <- fetched{err: err}
 				return
 			}
-			go func() { slot <- ex.fetch(ctx, &d) }()
+			go func() { slot <- ex.fetch(ctx, entry) }()
 		}
 	}()
 	return queue, func() {
@@ -239,11 +247,17 @@ func (ex *exporter) readAhead(ctx context.Context) (results <-chan chan fetched,
 	}
 }
 
-func (ex *exporter) fetch(ctx context.Context, d *session.Document) fetched {
+func (ex *exporter) fetch(ctx context.Context, entry excerpt.Entry) fetched {
+	read := ex.fetchCopy
 	if ex.format == formatOpenAI {
-		return ex.fetchChat(ctx, d)
+		read = ex.fetchChat
 	}
-	return ex.fetchCopy(ctx, d.ID)
+	f, err := read(ctx, entry)
+	if err != nil {
+		return ex.failed(entry.ID, err)
+	}
+	f.entry = entry
+	return f
 }
 
 // failed decides what becomes of a session that could not be read. After one session whose history is away, the export
@@ -258,38 +272,61 @@ func (ex *exporter) failed(id string, err error) fetched {
 	return fetched{Conversation: chatfile.Conversation{ID: id}, away: isAway(err), err: fmt.Errorf("session %s: %w", id, err)}
 }
 
-// fetchCopy reads a session part by part.
-func (ex *exporter) fetchCopy(ctx context.Context, id string) fetched {
-	var whole session.Copy
-	for after := "?missing=mark"; after != ""; {
-		part, err := ex.part(ctx, id, after)
-		if err != nil {
-			return ex.failed(id, err)
-		}
-		if whole.Session == nil {
-			whole = part
-		} else {
-			whole.Messages = append(whole.Messages, part.Messages...)
-			whole.MissingFiles = append(whole.MissingFiles, part.MissingFiles...)
-		}
-		if after = ""; part.Next != "" {
-			after = "?missing=mark&after=" + url.QueryEscape(part.Next)
-		}
-	}
-	c, err := chatfile.FromCopy(&whole)
-	if err == nil {
-		c.Texts, err = ex.texts(ctx, id, whole.Session.Texts)
-	}
+// fetchCopy reads a session for the formats that are made from its copy.
+func (ex *exporter) fetchCopy(ctx context.Context, entry excerpt.Entry) (f fetched, _ error) {
+	whole, err := ex.readCopy(ctx, entry)
 	if err != nil {
-		return ex.failed(id, err)
+		return f, err
 	}
-	return fetched{Conversation: c}
+	if rows.IsFormat(ex.format) {
+		f.rows = rows.Of(entry.Space, &whole, ex.dates)
+		if len(f.rows) == 0 || service.HoldsOwnState(entry.ID, whole.Session.Labels) {
+			return fetched{gone: true}, nil
+		}
+	}
+	if !ex.dates.Cut(&whole, entry.Shared) {
+		return fetched{gone: true}, nil
+	}
+	if f.Conversation, err = chatfile.FromCopy(&whole); err != nil || f.rows != nil {
+		return f, err
+	}
+	if ex.space == "" {
+		f.Space = entry.Space
+	}
+	f.Texts, err = ex.texts(ctx, entry, whole.Session.Texts)
+	return f, err
+}
+
+// readCopy reads a session part by part.
+func (ex *exporter) readCopy(ctx context.Context, entry excerpt.Entry) (whole session.Copy, _ error) {
+	query := url.Values{}
+	if ex.label != "" {
+		query.Set("label", ex.label)
+	}
+	if entry.Shared { // the node goes through a shared session for each part
+		query.Set("limit", strconv.Itoa(service.MaxPage))
+	}
+	if rows.IsFormat(ex.format) {
+		query.Set("origins", "true")
+	}
+	for {
+		part, err := ex.part(ctx, client.Path(entry.Space, entry.ID, "/copy?"), query)
+		if err != nil {
+			return whole, err
+		}
+		whole.Append(&part)
+		if part.Next == "" {
+			return whole, nil
+		}
+		query.Set("after", part.Next)
+	}
 }
 
 // part reads a part of a session. A hurried export does not wait for history: each of thousands of sessions would take
 // seconds.
-func (ex *exporter) part(ctx context.Context, id, query string) (part session.Copy, err error) {
-	call := client.Call{Method: http.MethodGet, Path: client.Path(ex.space, id, "/copy"+query)}
+func (ex *exporter) part(ctx context.Context, path string, query url.Values) (part session.Copy, err error) {
+	query.Set("missing", "mark")
+	call := client.Call{Method: http.MethodGet, Path: path + query.Encode()}
 	if ex.hurried.Load() {
 		if err = ex.once.Do(ctx, call, &part); err == nil || isAway(err) {
 			return part, err
@@ -300,7 +337,8 @@ func (ex *exporter) part(ctx context.Context, id, query string) (part session.Co
 		return part, err
 	}
 	var whole session.Copy
-	call.Path = client.Path(ex.space, id, "/copy"+strings.Replace(query, "missing=mark", "missing=fail", 1))
+	query.Set("missing", "fail")
+	call.Path = path + query.Encode()
 	if err = ex.client.Do(ctx, call, &whole); client.IsCode(err, "file_away") {
 		return part, nil
 	}
@@ -321,10 +359,10 @@ func isGone(err error) bool {
 }
 
 // texts reads the texts of a session that hold anything.
-func (ex *exporter) texts(ctx context.Context, id string, names []string) (map[string]string, error) {
+func (ex *exporter) texts(ctx context.Context, entry excerpt.Entry, names []string) (map[string]string, error) {
 	var all map[string]string
 	for _, name := range names {
-		t, err := ex.client.Session(ex.space, id).Text(ctx, name)
+		t, err := ex.client.Session(entry.Space, entry.ID).Text(ctx, name)
 		if err != nil {
 			return nil, fmt.Errorf("text %s: %w", name, err)
 		}

@@ -25,6 +25,7 @@ func TestInterruptedExportFails(t *testing.T) {
 	interrupt()
 	for range 64 { // the reader of the list notices the end in one of two ways, by chance
 		ex := exporter{client: c, space: "default"}
+		ex.list.Next = "more"
 		if err := ex.write(ctx, io.Discard); !errors.Is(err, context.Canceled) {
 			t.Fatalf("error %v, want the interruption", err)
 		}

@@ -42,7 +42,7 @@ func filesIn(v any) (ids, parts []string, _ error) {
 }
 
 // addFiles saves the attachments that the line of a conversation names, and notes in the conversation which files are missing.
-func (ex *exporter) addFiles(ctx context.Context, c *chatfile.Conversation, line any) error {
+func (ex *exporter) addFiles(ctx context.Context, space string, c *chatfile.Conversation, line any) error {
 	ids, parts, err := filesIn(line)
 	if err != nil {
 		return err
@@ -55,7 +55,7 @@ func (ex *exporter) addFiles(ctx context.Context, c *chatfile.Conversation, line
 		if !part && slices.Contains(c.Lacks, id) { // of a large value
 			continue
 		}
-		switch err := ex.saveFile(ctx, c.ID, id, part); {
+		switch err := ex.saveFile(ctx, space, c.ID, id, part); {
 		case isMissingFile(err) && part:
 			c.Lacks = append(c.Lacks, id)
 		case err != nil && !isMissingFile(err):
@@ -119,14 +119,14 @@ func removeFiles(dir string, unwanted func(name string) bool) error {
 
 // saveFile writes a file of a session beside the output. Only the owner may read it. An intact copy from an earlier export is
 // not downloaded again, but counts only if the session still has the file.
-func (ex *exporter) saveFile(ctx context.Context, session, id string, mayWait bool) error {
+func (ex *exporter) saveFile(ctx context.Context, space, session, id string, mayWait bool) error {
 	if _, saved := ex.saved[id]; saved {
 		return nil
 	}
 	begun := time.Now()
-	content, err := ex.once.Session(ex.space, session).OpenFile(ctx, id)
+	content, err := ex.once.Session(space, session).OpenFile(ctx, id)
 	if err != nil && (!isMissingFile(err) || mayWait && ex.worthWaiting(begun)) {
-		content, err = ex.client.Session(ex.space, session).OpenFile(ctx, id)
+		content, err = ex.client.Session(space, session).OpenFile(ctx, id)
 	}
 	if err != nil {
 		return err

@@ -10,15 +10,15 @@ import (
 	"github.com/causeway-sync/causeway/internal/service"
 )
 
+// nameSpaces ends the error of a command that cannot tell which spaces are meant.
+const nameSpaces = "Name one space with --space, or all with --all-spaces"
+
 // checkOnlySpace is for a command that was given a label and no space. It fails unless the node knows that no other space
 // has the label, because the command would succeed for a part of a person.
 func checkOnlySpace(ctx context.Context, api *client.Client, command, space, label string) error {
-	query, advice := url.Values{"label": {label}}, "Name one space with --space, or all with --all-spaces"
-	switch command {
-	case "erasures": // an erasure in another space may be unfinished
+	query := url.Values{"label": {label}}
+	if command == "erasures" { // an erasure in another space may be unfinished
 		query.Set("erased", "true")
-	case "export":
-		advice = "Export each space with --space; only erase and erasures have --all-spaces"
 	}
 	var found service.LabelSpaces
 	if err := apiGet(ctx, api, "/v1/spaces?"+query.Encode(), &found); err != nil {
@@ -35,5 +35,5 @@ func checkOnlySpace(ctx context.Context, api *client.Client, command, space, lab
 		return nil
 	}
 	return usagef("%s: --label without --space would cover only the space %s, so nothing was done\n%s\n%s",
-		command, space, strings.Join(lines, "\n"), advice)
+		command, space, strings.Join(lines, "\n"), nameSpaces)
 }

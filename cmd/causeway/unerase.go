@@ -19,6 +19,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/format/rawjson"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/excerpt"
 	"github.com/causeway-sync/causeway/internal/store/keyring"
 	"github.com/causeway-sync/causeway/internal/sync/erasure"
 )
@@ -190,14 +191,14 @@ func (u *unerasing) restore(ctx context.Context, exact string, erasedLabels map[
 			return errOtherRequest
 		}
 	}
-	read := u.old.fetchCopy(ctx, exact)
-	if read.err != nil {
-		return read.err
+	read, err := u.old.fetchCopy(ctx, excerpt.Entry{Space: u.space, ID: exact})
+	if err != nil {
+		return fmt.Errorf("session %s: %w", exact, err)
 	}
 	c := &read.Conversation
 	name, generation := session.NameOf(exact)
 	c.ID = exact
-	if err := u.old.addFiles(ctx, c, c); err != nil {
+	if err := u.old.addFiles(ctx, u.space, c, c); err != nil {
 		return err
 	}
 	for u.erasedAgain[session.SessionOf(name, generation+1)] {

@@ -14,21 +14,13 @@ import (
 // FindLabel implements [service.Eraser]. It reads only this node's store, and names what that store cannot tell.
 func (n *Node) FindLabel(ctx context.Context, q service.LabelQuery) (service.LabelSpaces, error) {
 	found := service.LabelSpaces{Spaces: []string{}}
-	all, err := n.Spaces(ctx)
+	visible, notCovered, err := n.spacesToSearch(ctx, q.Visible)
 	if err != nil {
 		return found, err
 	}
-	visible := slices.DeleteFunc(slices.Clone(all), func(space string) bool { return !q.Visible(space) })
-	if len(visible) < len(all) {
-		found.NotCovered = append(found.NotCovered, "the spaces that the token may not read")
-	}
-	if len(n.role.Regions().Unserved()) > 0 {
-		found.NotCovered = append(found.NotCovered, "the spaces that only other regions have")
-	}
-	if isLinkedEdge(n.role) {
-		found.NotCovered = append(found.NotCovered, service.NotAtAnEdge)
-	} else if n.wholeness("").Lacks() {
-		found.NotCovered = append(found.NotCovered, "the data that is still on its way to this node")
+	found.NotCovered = notCovered
+	if !isLinkedEdge(n.role) && n.Behind("") {
+		found.NotCovered = append(found.NotCovered, service.OnItsWay)
 	}
 	label := session.LabelHash(q.Label)
 	for _, space := range visible {
@@ -47,6 +39,25 @@ func (n *Node) FindLabel(ctx context.Context, q service.LabelQuery) (service.Lab
 		}
 	}
 	return found, nil
+}
+
+// spacesToSearch returns the spaces of this node that a client may see, and names the other spaces that may exist.
+func (n *Node) spacesToSearch(ctx context.Context, isVisible func(space string) bool) (visible, notCovered []string, _ error) {
+	all, err := n.Spaces(ctx)
+	if err != nil {
+		return nil, nil, err
+	}
+	visible = slices.DeleteFunc(slices.Clone(all), func(space string) bool { return !isVisible(space) })
+	if len(visible) < len(all) {
+		notCovered = append(notCovered, "the spaces that the token may not read")
+	}
+	if len(n.role.Regions().Unserved()) > 0 {
+		notCovered = append(notCovered, "the spaces that only other regions have")
+	}
+	if isLinkedEdge(n.role) {
+		notCovered = append(notCovered, service.NotAtAnEdge)
+	}
+	return visible, notCovered, nil
 }
 
 // spaceHasLabel reports whether an erasure of the label would take anything from the space or, with erased, has done so.

@@ -57,6 +57,8 @@ type CoreRole interface {
 
 	// Edges returns the latest report of each edge, in all regions.
 	Edges() []service.EdgeStatus
+	// EdgesUsing returns those of some edges that may write to one of the spaces.
+	EdgesUsing(edges []service.EdgeStatus, spaces []string) []service.EdgeStatus
 	// EdgesHeard reports whether the edges of a space have sent their writes up to a time.
 	EdgesHeard(space string, since time.Time) bool
 	// EdgesSettled reports whether the edges of a space have applied an op, and have sent what they had written by then.

@@ -18,6 +18,10 @@ type Eraser interface {
 	ReportLabel(context.Context, TallyAsk) (LabelReport, error)
 	// FindLabel lists the spaces that have a label.
 	FindLabel(context.Context, LabelQuery) (LabelSpaces, error)
+	// ListExport lists the sessions that an export has. By a label, these are the sessions that an erasure would reach.
+	ListExport(context.Context, ExportQuery) (ExportList, error)
+	// AwaySites lists the nodes that do not sync at present, and may have writes to a space.
+	AwaySites(ctx context.Context, space string) ([]AwaySite, error)
 	// Undoing says which sessions may be restored to undo the erasure with the query's ID.
 	Undoing(context.Context, ErasureQuery) (Undoing, error)
 }
@@ -37,6 +41,9 @@ type ErasurePreview struct {
 
 // NotAtAnEdge is what a request or a report lacks that is made at an edge with a core.
 const NotAtAnEdge = "the spaces that this edge does not carry; ask a core node"
+
+// OnItsWay is what a search lacks at a node that is behind.
+const OnItsWay = "the data that is still on its way to this node"
 
 // LabelQuery asks which spaces have a label.
 type LabelQuery struct {

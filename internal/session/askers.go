@@ -98,19 +98,15 @@ func (m *Head) Departure(r Reader, space string, label Digest) (*Departure, erro
 	if m == nil || !m.Visible() {
 		return nil, nil
 	}
-	d, values := &Departure{}, m.labelValues()
+	d, values := &Departure{Leaving: m.AskersAmongOthers(label)}, m.labelValues()
+	if d.Leaving == nil {
+		return nil, nil
+	}
 	tags := make([]string, len(values))
 	for i, v := range values {
 		tags[i] = tagOf(v, values)
-		if slices.Contains(v.hashes(), label) && !slices.Contains(d.Leaving, tags[i]) {
-			d.Leaving = append(d.Leaving, tags[i])
-		}
 	}
 	stays := func(tag string) bool { return tag != "" && !slices.Contains(d.Leaving, tag) }
-	othersStay := slices.ContainsFunc(tags, stays) || m.AllLabels()[SharedLabel] != ""
-	if len(d.Leaving) == 0 || slices.Contains(d.Leaving, "") || !othersStay {
-		return nil, nil
-	}
 	for i, v := range values {
 		if v.Key != UserLabel || stays(tags[i]) {
 			continue
@@ -137,6 +133,32 @@ func (m *Head) Departure(r Reader, space string, label Digest) (*Departure, erro
 	slices.Sort(d.Keys)
 	d.Keys = slices.Compact(d.Keys)
 	return d, nil
+}
+
+// AskersAmongOthers returns the tags of the askers whom a label names. It returns nil if the label is no asker's name, or
+// if nobody else has asked in the session.
+func (m *Head) AskersAmongOthers(label Digest) (named []string) {
+	values := m.labelValues()
+	for _, v := range values {
+		if !slices.Contains(v.hashes(), label) {
+			continue
+		}
+		tag := tagOf(v, values)
+		if tag == "" {
+			return nil
+		}
+		if !slices.Contains(named, tag) {
+			named = append(named, tag)
+		}
+	}
+	namesOther := func(v LabelValue) bool {
+		tag := tagOf(v, values)
+		return tag != "" && !slices.Contains(named, tag)
+	}
+	if !slices.ContainsFunc(values, namesOther) && m.AllLabels()[SharedLabel] == "" {
+		return nil
+	}
+	return named
 }
 
 // NamesOther reports whether labels name an asker who is not leaving.

@@ -19,6 +19,15 @@ type Copy struct {
 	MissingFiles []string `json:"missing_files,omitempty" doc:"missing=mark: the files of the large values for which the part has placeholders"`
 }
 
+// Append adds the next part to the parts that were read so far, which may be none.
+func (c *Copy) Append(part *Copy) {
+	if c.Session == nil {
+		*c = *part
+		return
+	}
+	c.Messages, c.MissingFiles, c.Next = append(c.Messages, part.Messages...), append(c.MissingFiles, part.MissingFiles...), part.Next
+}
+
 // Said is the author and time of an exported item. Op names the original op in the original cluster, so that an import can recognise the item.
 type Said struct {
 	Op string    `json:"op,omitempty"`

@@ -53,6 +53,7 @@ type (
 		Sessions []session.Document `json:"sessions"`
 		Next     string             `json:"next,omitempty" doc:"goes back in as after; absent at the end, and only there: a page may be short or empty"`
 		Behind   bool               `json:"behind,omitempty" doc:"the node does not hold yet all that the core has of the space"`
+		Away     []service.AwaySite `json:"away,omitempty" doc:"with away=true: nodes that may have writes which this node has not got"`
 		Exact    bool               `json:"exact,omitempty" doc:"with words: these sessions have the words as their name or as a label; other matches follow on later pages"`
 		Found    []foundMessage     `json:"found,omitempty" doc:"with words: the messages in which they stand"`
 		Previews []preview          `json:"previews,omitempty" doc:"with preview=true: the last message of each session that has one"`

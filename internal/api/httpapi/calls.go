@@ -15,7 +15,7 @@ import (
 // routes are all calls, in the order of the API description.
 func (a *api) routes() []route.Route {
 	return slices.Concat(a.sessionRoutes(), a.messageRoutes(), a.approvalRoutes(), a.changeRoutes(), a.fileRoutes(), a.rolloutRoutes(),
-		a.erasureReportRoutes(), a.eraserRoutes(), a.spaceRoutes(), a.admin.Routes(), a.nodeRoutes())
+		a.erasureReportRoutes(), a.eraserRoutes(), a.exportRoutes(), a.spaceRoutes(), a.admin.Routes(), a.nodeRoutes())
 }
 
 func (a *api) sessionRoutes() []route.Route {
@@ -25,7 +25,7 @@ func (a *api) sessionRoutes() []route.Route {
 		{Method: http.MethodPost, Path: route.SpacePath + "/batch", Name: "write-together", Summary: "Write to several sessions in one commit, all or nothing",
 			Body: togetherSchema{}, Answer: togetherAnswer{}, Status: 200, Scope: access.ToOpen, Write: true, Serve: a.writeTogether},
 		{Method: http.MethodGet, Path: route.SpacePath + "/sessions", Name: "list-sessions", Summary: "List sessions, newest activity first",
-			Query: []string{"state", "label", "sort", "limit", "after", "words", "from", "until", "conflicts", "pending", "preview", "readable", "missing"}, Answer: sessionsPage{}, Status: 200, Scope: access.ToRead, Serve: withTarget(a.listSessions)},
+			Query: []string{"state", "label", "sort", "limit", "after", "words", "from", "until", "conflicts", "pending", "preview", "away", "readable", "missing"}, Answer: sessionsPage{}, Status: 200, Scope: access.ToRead, Serve: withTarget(a.listSessions)},
 		{Method: http.MethodPost, Path: route.SpacePath + "/search", Name: "search-messages", Summary: "Find text in the messages that this node has",
 			Body: searchSchema{}, Answer: searchAnswer{}, Status: 200, Scope: access.ToSearch, Serve: withTarget(a.searchMessages)},
 		{Method: http.MethodGet, Path: route.SessionPath, Name: "get-session", Summary: "Show a session; the entity tag is its version",
@@ -44,7 +44,7 @@ func (a *api) sessionRoutes() []route.Route {
 			Body:    map[string]any{}, Answer: documentAnswer{}, Status: 200, Scope: access.ToWrite, Write: true, Query: briefQuery, Serve: a.changing(plain(parse.Labels))},
 		{Method: http.MethodGet, Path: route.SessionPath + "/copy", Name: "copy-session",
 			Summary: "Read a session part by part as it goes into a file; see docs/reference/export-format.md",
-			Query:   []string{"limit", "after", "missing"}, Answer: session.Copy{}, Status: 200, Scope: access.ToRead, Serve: withTarget(a.copySession)},
+			Query:   []string{"limit", "after", "label", "origins", "missing"}, Answer: session.Copy{}, Status: 200, Scope: access.ToRead, Serve: withTarget(a.copySession)},
 		{Method: http.MethodPost, Path: route.SessionPath + "/import", Name: "import-session",
 			Summary: "Import the parts of an export that the session lacks, with their dates and authors",
 			Body:    importSchema{}, Answer: importAnswer{}, Status: 200, Scope: access.ToWrite, Write: true, Serve: a.importSession},

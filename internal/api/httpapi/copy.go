@@ -6,6 +6,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi/exchange"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/parse"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
 )
 
@@ -37,15 +38,19 @@ type (
 func (a *api) copySession(w http.ResponseWriter, r *http.Request, space, id string) error {
 	q := parse.NewQuery(r)
 	limit, after := q.Limit(), q.String("after")
+	ctx, origins := service.WithCopyLabel(r.Context(), readErasureQuery(q).Label), q.Flag("origins")
 	if after != "" && parse.CheckName(after, "after") != nil {
 		q.Fail("after", "next of the part before")
 	}
 	if q.Err != nil {
 		return q.Err
 	}
-	part, err := a.svc.Copy(r.Context(), space, id, after, limit)
+	part, err := a.svc.Copy(ctx, space, id, after, limit)
 	if err != nil {
 		return badPage(err)
+	}
+	if origins {
+		showOrigins(&part)
 	}
 	return exchange.Reply(w, http.StatusOK, &part)
 }

@@ -19,7 +19,7 @@ const (
 		parse.HeaderAfter + ", " + parse.HeaderAge + ", " + tusTakenHeaders + ", Repr-Digest, Content-Digest, Range, " + openaiHeaders + ", " +
 		agentsHeaders
 	shownHeaders = "ETag, Location, Retry-After, X-Should-Retry, " + parse.HeaderVersion + ", " + parse.HeaderReplayed + ", " + parse.HeaderSeen + ", " + headerBehind + ", " +
-		parse.HeaderAfter + ", " + headerLimit + ", " + headerPolicy + ", " + parse.HeaderIgnored + ", " + tusShownHeaders
+		parse.HeaderAfter + ", " + headerLimit + ", " + headerPolicy + ", " + parse.HeaderIgnored + ", " + parse.HeaderAway + ", " + headerNotCovered + ", " + tusShownHeaders
 )
 
 // preflightSeconds is how long a browser may remember that it may ask.

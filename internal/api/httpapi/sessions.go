@@ -103,20 +103,24 @@ func (a *api) listSessions(w http.ResponseWriter, r *http.Request, space, _ stri
 		q.Fail("label", "key=value")
 	}
 	lq.Allowance = a.allowance(w, pageCopies)
-	wanted, previewed := readListSearch(q), q.Flag("preview")
+	wanted, previewed, withAway := readListSearch(q), q.Flag("preview"), q.Flag("away")
 	ctx := countingClosings(r.Context(), q)
 	if q.Err != nil {
 		return q.Err
 	}
+	wasBehind := a.svc.Behind(space) // the rest may arrive just after the page is read
 	page, err := a.sessionsOf(ctx, space, lq, wanted)
 	if err == nil && previewed {
 		page.Previews, err = a.previews(r.Context(), page.Sessions)
+	}
+	if err == nil && withAway && a.eraser != nil {
+		page.Away, err = a.eraser.AwaySites(ctx, space)
 	}
 	if err != nil {
 		return err
 	}
 	a.shortenDocuments(page.Sessions)
-	page.Behind = a.svc.Behind(space)
+	page.Behind = wasBehind || a.svc.Behind(space)
 	return exchange.Reply(w, http.StatusOK, page)
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/fleetview"
+	"github.com/causeway-sync/causeway/internal/sync/freeing"
 	"github.com/causeway-sync/causeway/internal/sync/health"
 	"github.com/causeway-sync/causeway/internal/sync/uplink"
 	"github.com/causeway-sync/causeway/protocol"
@@ -53,6 +54,26 @@ func (r *Reports) Edges() []service.EdgeStatus {
 		list = append(list, r.edge(name, attached[name], now))
 	}
 	return list
+}
+
+// Using returns those of some edges that may write to one of the spaces. An edge's last report says that. Without a report,
+// as for an edge of another region, the edge's rights do.
+func (r *Reports) Using(edges []service.EdgeStatus, spaces []string) []service.EdgeStatus {
+	excluded := map[string]map[string]bool{} // by space
+	return slices.DeleteFunc(edges, func(e service.EdgeStatus) bool {
+		r.mu.Lock()
+		h, reported := r.heard[e.Node]
+		r.mu.Unlock()
+		return !slices.ContainsFunc(spaces, func(space string) bool {
+			if reported {
+				return freeing.WritesTo(h, space)
+			}
+			if excluded[space] == nil {
+				excluded[space] = r.cfg.Excluded(space)
+			}
+			return !excluded[space][e.Node]
+		})
+	})
 }
 
 // state decides how an edge is, and to which core node it is attached; r.mu is held.

@@ -17,6 +17,7 @@ import (
 // value is left. docs/reference/export-format.md has the members.
 type Conversation struct {
 	ID        string            `json:"id"`
+	Space     string            `json:"space,omitempty"` // in an export of all spaces
 	CreatedAt time.Time         `json:"created_at,omitzero"`
 	Actor     string            `json:"actor,omitempty"` // who opened the session
 	Source    *string           `json:"source,omitempty"`
@@ -78,7 +79,7 @@ const contextSet = "context_set"
 
 // lineMembers are the members of a line.
 var lineMembers = []string{
-	"id", "created_at", "actor", "source", "licence", "meta", "labels", "removed_labels", "order", "ttl", "state", "context", "turns",
+	"id", "space", "created_at", "actor", "source", "licence", "meta", "labels", "removed_labels", "order", "ttl", "state", "context", "turns",
 	"texts", "changes", "updated_at", "record", "missing_files",
 }
 

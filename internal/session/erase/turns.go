@@ -1,6 +1,7 @@
 package erase
 
 import (
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -63,6 +64,8 @@ type pass struct {
 	departure *session.Departure
 	hers      func(tag string) bool
 	names     []session.Op // by which the session has the labels of the requests
+
+	completes bool // the op of the last step completes a claim
 
 	redactions []session.Body // of this batch
 	taken      string         // the tag of the last message among those
@@ -199,42 +202,79 @@ func (e *erasing) writeTurns(q *session.ErasureRequest, src *session.Source, bod
 	return nil
 }
 
-// next looks at the next slot, and adds a redaction if a request covers the message there.
-func (p *pass) next() error {
-	p.slot++
+// step goes to the next slot. It returns the message there, if any, and the tag of that message's asker.
+func (p *pass) step() (message *session.Op, tag string, _ error) {
+	p.slot, p.completes = p.slot+1, false
 	src := p.src
 	entry, _, err := session.EntryOrRow(src.Reader, src.Space, src.Session, p.slot)
 	p.dot = entry.Dot
 	if err != nil {
-		return err
+		return nil, "", err
 	}
 	if !entry.Message { // a name shows that somebody else has asked, also if her messages are gone
 		op, err := src.OpInSlot(p.slot)
 		labels, _, _ := session.LabelsOf(op.Body)
 		p.others = p.others || p.departure.NamesOther(labels)
-		if _, completes := op.Body.(session.Complete); completes && err == nil && src.Head.HasRemovals() {
-			return p.takeApproval(op.Dot)
-		}
-		return err
+		_, p.completes = op.Body.(session.Complete)
+		return nil, "", err
 	}
 	op, _, err := session.OpAt(src.Reader, src.Space, entry.Shown)
 	if errors.Is(err, session.ErrHistoryAway) {
 		p.others, p.away = true, true
-		return nil
+		return nil, "", messageAwayError{err}
 	}
 	put, isPut := op.Body.(session.Put)
 	if err != nil || !isPut {
-		return err
+		return nil, "", err
 	}
-	tag := session.AskerOf(put.Metadata) // of the put, since an edit may have replaced the metadata
-	hers := p.hers(tag)
-	if tag != "" && !hers {
+	tag = session.AskerOf(put.Metadata) // of the put, since an edit may have replaced the metadata
+	if tag != "" && !p.hers(tag) {
 		p.others = true
 	}
-	if !hers && (!p.departure.First || p.others || modelapi.RoleFor(put.Role) == modelapi.System) {
+	return &op, tag, nil
+}
+
+// messageAwayError wraps the error for a message that only the core has.
+type messageAwayError struct{ error }
+
+func (e messageAwayError) Unwrap() error { return e.error }
+
+// isHers reports whether the message of the last step belongs to a leaving asker.
+func (p *pass) isHers(message *session.Op, tag string) bool {
+	return p.hers(tag) || p.departure.First && !p.others && modelapi.RoleFor(message.Body.(session.Put).Role) != modelapi.System
+}
+
+// TurnsOf returns the ids of the messages that belong to some askers of a shared session. With their departure, these are
+// the messages that it takes. Without one they own the session, and have all messages but the turns of other askers.
+func TurnsOf(src *session.Source, tags []string, d *session.Departure) (ids []string, _ error) {
+	p := pass{src: src, departure: cmp.Or(d, &session.Departure{})}
+	p.hers = func(tag string) bool { return slices.Contains(tags, tag) || d == nil && tag == "" }
+	for p.slot < src.Head.Slots {
+		message, tag, err := p.step()
+		if err != nil {
+			return nil, err
+		}
+		if message != nil && p.isHers(message, tag) {
+			ids = append(ids, session.MessageID(message))
+		}
+	}
+	return ids, nil
+}
+
+// next looks at the next slot, and adds a redaction if a request covers the message there.
+func (p *pass) next() error {
+	message, tag, err := p.step()
+	if _, away := errors.AsType[messageAwayError](err); away {
 		return nil
 	}
-	id := session.MessageID(&op)
+	if err == nil && p.completes && p.src.Head.HasRemovals() {
+		return p.takeApproval(p.dot)
+	}
+	if message == nil || !p.isHers(message, tag) {
+		return err
+	}
+	src := p.src
+	id := session.MessageID(message)
 	edits, err := session.EditsAt(src.Reader, src.Space, src.Session, id)
 	if err != nil {
 		return fmt.Errorf("read edits of message %s: %w", id, err)
@@ -242,8 +282,8 @@ func (p *pass) next() error {
 	if edits.Redacted {
 		return nil
 	}
-	if hers {
-		if spared, err := p.spares(&op, tag); spared || err != nil {
+	if p.hers(tag) {
+		if spared, err := p.spares(message, tag); spared || err != nil {
 			return err
 		}
 	}

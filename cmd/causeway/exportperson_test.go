@@ -1,0 +1,122 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
+)
+
+// asks adds a person's question to a conversation of the OpenAI endpoint.
+func (n *regionNode) asks(space, conversation, person, text string) {
+	n.t.Helper()
+	n.ask("POST", "/v1/spaces/"+space+"/openai/conversations/"+conversation+"/items",
+		`{"items":[{"role":"user","content":"`+text+`"}]}`, "Causeway-User", person).is(200)
+}
+
+func TestExportFromAllSpaces(t *testing.T) {
+	t.Parallel()
+	c := newRegionCore(t, "core-1", nil)
+	c.admin("cluster", "found", "acme", "--name", "core-1")
+	c.start()
+	visit := c.labelled("shop", "visit", "son")
+	c.labelled("shop", "other", "bob")
+	c.ask("POST", "/v1/spaces/clinic/sessions", `{"id":"family","context":{"note":"mother's note"}}`).is(201)
+	c.asks("clinic", "family", "mother", "mother's first")
+	c.asks("clinic", "family", "son", "son's cough")
+	c.asks("clinic", "family", "mother", "mother's second")
+	c.ask("POST", "/v1/spaces/clinic/sessions", `{"id":"owned","labels":{"user":"son"},"context":{"note":"son's note"}}`).is(201)
+	c.asks("clinic", "owned", "son", "son's fever")
+	c.asks("clinic", "owned", "mother", "mother's third")
+	export := func(args string) string { return c.admin(strings.Fields("export " + args)...) }
+
+	t.Run("has her turns only", func(t *testing.T) {
+		for _, format := range []string{"causeway", "openai", "csv", "rows"} {
+			got := export("--all-spaces --label user=son --format " + format)
+			if !containsAll(got, []string{"son's cough", "son's fever", "Said by visit"}) || strings.Contains(got, "mother") || strings.Contains(got, "other") {
+				t.Errorf("the son's export as %s:\n%s", format, got)
+			}
+			if format == "openai" {
+				continue
+			}
+			answer := c.get("/v1/export?label=user=son&as=" + format).is(200)
+			if strings.TrimSpace(answer.body) != strings.TrimSpace(got) {
+				t.Errorf("the request gives\n%s\nand the command\n%s", answer.body, got)
+			}
+		}
+		if got := export("--space clinic --label user=mother"); strings.Count(got, "mother's") != 3 || strings.Contains(got, "son") {
+			t.Errorf("the mother's export:\n%s", got)
+		}
+		c.says("export --all-spaces --label user=son", "son's note", `"space":"shop"`)
+		c.says("export --space clinic", "mother's first", "mother's third", "mother's note", "son's cough")
+		c.get("/v1/sessions?label=user=son&limit=2").is(200, `"id":"family","shared":true`, `"next":"clinic/owned"`).lacks("visit")
+		c.get("/v1/sessions?label=user=son&after=clinic/owned").is(200, `"id":"visit"`).lacks("owned")
+		c.get("/v1/spaces/shop/sessions/other/copy?label=user=son").is(404)
+	})
+	t.Run("can be imported", func(t *testing.T) {
+		file := filepath.Join(t.TempDir(), "son.jsonl")
+		export("--all-spaces --label user=son --out " + file)
+		c.admin("import", "--space", "copy", file)
+		c.says("export --space copy --label user=son", "son's cough", "son's fever")
+	})
+	t.Run("takes dates", func(t *testing.T) {
+		c.admin("import", "--space", "old", write(t, `{"id":"days","turns":[{"role":"user","content":"first","at":"2020-01-01T23:59:59Z"},`+
+			`{"role":"user","content":"second","at":"2020-01-02T23:59:59Z"},{"role":"user","content":"third","at":"2020-01-03T00:00:00Z"}]}`))
+		for _, format := range []string{"causeway", "openai", "csv"} {
+			got := export("--all-spaces --from 2020-01-02 --until 2020-01-02 --format " + format)
+			if !strings.Contains(got, "second") || strings.Contains(got, "first") || strings.Contains(got, "third") || strings.Contains(got, "visit") {
+				t.Errorf("the export of a day as %s:\n%s", format, got)
+			}
+		}
+		c.get("/v1/export?space=old&from=2020-01-03T00:00:00Z").is(200, "third").lacks("second")
+		c.get("/v1/export?from=2020-01-03T00:00:00Z&until=2020-01-01T00:00:00Z").is(400)
+	})
+	t.Run("shows approvals", func(t *testing.T) {
+		c.ask("PUT", visit+"/tools/c1/approval", `{"tool":"order","arguments":{"mg":4750}}`).is(200)
+		c.ask("POST", visit+"/tools/c1/decision", `{"verdict":"change","arguments":{"mg":125}}`, "Causeway-Actor", "nurse").is(200)
+		c.ask("POST", visit+"/tools/c1/outcome", `{"state":"ran","arguments":{"mg":125}}`).is(200)
+		c.says("export --space shop --label user=son --format csv", "shop,visit,son,", ",core-1,true,",
+			`order {""mg"":4750}`, `by nurse at core-1: change {""mg"":125}`, "\nran 20")
+		c.says("export --space shop --format rows", `"by":"nurse"`, `"state":"ran"`)
+	})
+	t.Run("needs a space", func(*testing.T) {
+		c.wantsSpace("export --format csv", "nothing to export", "clinic")
+		export("--space default")
+	})
+	t.Run("follows the token", func(t *testing.T) {
+		token := strings.TrimSpace(c.admin("token", "create", "clerk", "--scope", "read:shop read:clinic/x-*"))
+		code, out, errs := cli(t, "", "export", "--all-spaces", "--label", "user=son", "--node", c.url, "--token-file", write(t, token))
+		if code != exitFailed || !strings.Contains(out, "Said by visit") || strings.Contains(out, "cough") || !strings.Contains(errs, "NOT COVERED") {
+			t.Errorf("exit %d, %s%s; want the one space, and a failure", code, out, errs)
+		}
+		answer := c.get("/v1/export?label=user=bob", "Authorization", "Bearer "+token).is(200, "Said by other")
+		if !strings.Contains(answer.header.Get("Causeway-Not-Covered"), "may not read") {
+			t.Errorf("the headers are %v, want what is not covered", answer.header)
+		}
+		c.get("/v1/export?space=clinic", "Authorization", "Bearer "+token).is(403)
+		e2etest.Await(t, "the audit log to have the read", func() bool {
+			log, err := os.ReadFile(c.cfg.Audit)
+			if err != nil {
+				t.Fatal(err)
+			}
+			for line := range strings.Lines(string(log)) {
+				if containsAll(line, []string{`"export"`, `"clerk"`, `"other"`}) {
+					return true
+				}
+			}
+			return false
+		})
+	})
+	t.Run("names the sites that are away", func(t *testing.T) {
+		c.edge("north", "clinic").stop()
+		e2etest.Await(t, "the edge to be away", func() bool { return c.get("/v1/export?label=user=son").header.Get("Causeway-Away") == "north" })
+		for args, named := range map[string]bool{"--all-spaces --label user=son": true, "--space clinic": true, "--space shop": false} {
+			code, _, errs := cli(t, "", append(strings.Fields("export --strict "+args), "--data", c.cfg.Data)...)
+			if code != 0 || strings.Contains(errs, "AWAY: north") != named {
+				t.Errorf("export %s: exit %d, %s; want 0, and the edge named: %v", args, code, errs, named)
+			}
+		}
+	})
+}

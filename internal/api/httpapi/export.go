@@ -1,0 +1,261 @@
+package httpapi
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"net/http"
+	"strconv"
+	"strings"
+
+	"github.com/causeway-sync/causeway/internal/api/httpapi/access"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/exchange"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/parse"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/problem"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/route"
+	"github.com/causeway-sync/causeway/internal/format/chatfile"
+	"github.com/causeway-sync/causeway/internal/format/rawjson"
+	"github.com/causeway-sync/causeway/internal/format/rows"
+	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/service/limits"
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/excerpt"
+)
+
+const (
+	headerNotCovered = "Causeway-Not-Covered" // says what an export has not searched
+	maxAwayNames     = 20                     // in [parse.HeaderAway]; a count stands for the others
+)
+
+func (a *api) exportRoutes() []route.Route {
+	return []route.Route{
+		{Method: http.MethodGet, Path: "/v1/sessions", Name: "list-export",
+			Summary: "List the sessions of a person in all spaces, as an erasure finds them, and the sites that may have more",
+			Query:   []string{"label", "space", "from", "limit", "after"}, Answer: service.ExportList{}, Status: 200, Scope: access.ToEnter,
+			Serve: a.erasing(a.listExport)},
+		{Method: http.MethodGet, Path: "/v1/export", Name: "export",
+			Summary: "Export a person, a space or a range of dates as JSON lines or CSV; see docs/reference/export-format.md",
+			Query:   []string{"label", "space", "from", "until", "as"}, Status: 200, Scope: access.ToEnter, Plain: true, Serve: a.export},
+	}
+}
+
+func readExportQuery(q *parse.Query) service.ExportQuery {
+	eq := service.ExportQuery{Space: q.String("space"), Label: readErasureQuery(q).Label, From: q.Time("from")}
+	if eq.Space != "" && !session.ValidName(eq.Space) {
+		q.Fail("space", "the name of a space")
+	}
+	return eq
+}
+
+// visitToExport has an edge fetch the space that an export names.
+func (a *api) visitToExport(ctx context.Context, space string) (leave func(), _ error) {
+	if space == "" {
+		return func() {}, nil
+	}
+	if err := service.Check(ctx, service.Read{Space: space}); err != nil {
+		return nil, err
+	}
+	stay, err := a.visit(ctx, space, "")
+	return stay.leave, err
+}
+
+func (a *api) listExport(_ http.ResponseWriter, r *http.Request) (any, error) {
+	q := parse.NewQuery(r)
+	eq := readExportQuery(q)
+	eq.Limit, eq.After = q.Limit(), q.String("after")
+	if q.Err != nil {
+		return nil, q.Err
+	}
+	leave, err := a.visitToExport(r.Context(), eq.Space)
+	if err != nil {
+		return nil, err
+	}
+	defer leave()
+	list, err := a.eraser.ListExport(r.Context(), eq)
+	audited := access.DetailsOf(r.Context())
+	for i, entry := range list.Sessions {
+		if i == 0 || list.Sessions[i-1].Space != entry.Space {
+			audited.Spaces = append(audited.Spaces, entry.Space)
+		}
+	}
+	return list, badPage(err)
+}
+
+// download is one answer to GET /v1/export.
+type download struct {
+	*api
+	query  service.ExportQuery
+	dates  excerpt.Range
+	format string
+}
+
+// export sends one session after the other. An error after the first one breaks the connection off, so that a part of an
+// export never looks like the whole.
+func (a *api) export(w http.ResponseWriter, r *http.Request) error {
+	if a.eraser == nil {
+		return problem.New("not_found", "this node does not export")
+	}
+	q := parse.NewQuery(r)
+	d := download{api: a, query: readExportQuery(q), format: q.OneOf("as", "causeway", rows.CSV, rows.JSONLines)}
+	d.query.Limit, d.dates = service.MaxPage, excerpt.Range{From: d.query.From, Until: q.Time("until")}
+	if !d.dates.Until.IsZero() && d.dates.Until.Before(d.dates.From) {
+		q.Fail("until", "a time that is not before from")
+	}
+	if q.Err != nil {
+		return q.Err
+	}
+	leave, err := a.visitToExport(r.Context(), d.query.Space)
+	if err != nil {
+		return err
+	}
+	defer leave()
+	if err := exchange.CountTransfer(w); err != nil {
+		return err
+	}
+	return d.send(w, r)
+}
+
+func (d *download) send(w http.ResponseWriter, r *http.Request) error {
+	list, err := d.eraser.ListExport(r.Context(), d.query)
+	if err != nil {
+		return err
+	}
+	d.setHeaders(w.Header(), list.ExportGaps)
+	out := &prefixed{Writer: exchange.Download(w), prefix: rows.Header(d.format)}
+	for {
+		for _, entry := range list.Sessions {
+			if err := d.sendSession(out, r, entry); gone(err) != nil {
+				return fmt.Errorf("session %s of the space %s: %w", entry.ID, entry.Space, err)
+			}
+		}
+		if list.Next == "" {
+			_, err := out.Write(nil) // an empty export has its header too
+			return err
+		}
+		d.query.After = list.Next
+		if list, err = d.eraser.ListExport(r.Context(), d.query); err != nil {
+			return err
+		}
+	}
+}
+
+// prefixed writes a prefix with the first bytes, so that an earlier error can still be the answer.
+type prefixed struct {
+	io.Writer
+	prefix string
+}
+
+func (p *prefixed) Write(b []byte) (int, error) {
+	if _, err := io.WriteString(p.Writer, p.prefix); err != nil {
+		return 0, err
+	}
+	p.prefix = ""
+	return p.Writer.Write(b)
+}
+
+func (d *download) setHeaders(h http.Header, gaps service.ExportGaps) {
+	h.Set("Content-Type", "application/jsonl")
+	if d.format == rows.CSV {
+		h.Set("Content-Type", "text/csv; charset=utf-8")
+	}
+	h.Set("X-Content-Type-Options", "nosniff")
+	h.Set("Cache-Control", "no-store")
+	var names []string
+	for _, site := range gaps.Away[:min(len(gaps.Away), maxAwayNames)] {
+		names = append(names, site.Node)
+	}
+	if len(gaps.Away) > maxAwayNames {
+		names = append(names, "and "+strconv.Itoa(len(gaps.Away)-maxAwayNames)+" more")
+	}
+	if len(names) > 0 {
+		h.Set(parse.HeaderAway, strings.Join(names, ", "))
+	}
+	for _, gap := range gaps.NotCovered {
+		h.Add(headerNotCovered, gap)
+	}
+	if gaps.Behind {
+		h.Add(headerNotCovered, service.OnItsWay)
+	}
+}
+
+// sendSession holds one session in memory, and counts that memory against the client.
+func (d *download) sendSession(out io.Writer, r *http.Request, entry excerpt.Entry) error {
+	hold := d.budget.Hold(access.ClientOf(r))
+	defer hold.Release()
+	ctx := service.WithCopyLabel(r.Context(), d.query.Label)
+	id, err := d.svc.Locate(ctx, entry.Space, entry.ID)
+	if err != nil {
+		return err
+	}
+	whole, err := d.readWhole(ctx, hold, entry.Space, id)
+	if err != nil {
+		return err
+	}
+	lines, err := d.encode(ctx, entry, id, &whole)
+	if err != nil || len(lines) == 0 {
+		return err
+	}
+	d.audit.Note(r, "export", access.ToRead, entry.Space, id, nil)
+	_, err = out.Write(lines)
+	return err
+}
+
+func (d *download) readWhole(ctx context.Context, hold *limits.Hold, space, id string) (whole session.Copy, _ error) {
+	for reserve := hold.Stretch; whole.Session == nil || whole.Next != ""; reserve = hold.Grow {
+		part, err := d.svc.Copy(ctx, space, id, whole.Next, service.MaxPage)
+		if err != nil {
+			return whole, err
+		}
+		size := 0
+		for i := range part.Messages {
+			m := &part.Messages[i].Message
+			size += session.ItemBytes + len(m.Content) + len(m.ToolCalls) + len(m.Metadata) + len(m.More)
+		}
+		if err := reserve(pageCopies * size); err != nil {
+			return whole, err
+		}
+		showOrigins(&part)
+		whole.Append(&part)
+	}
+	return whole, nil
+}
+
+// encode returns the lines of a session, which may be none.
+func (d *download) encode(ctx context.Context, entry excerpt.Entry, id string, whole *session.Copy) ([]byte, error) {
+	space := entry.Space
+	if rows.IsFormat(d.format) {
+		if service.HoldsOwnState(whole.Session.ID, whole.Session.Labels) {
+			return nil, nil
+		}
+		return rows.Encode(d.format, rows.Of(space, whole, d.dates))
+	}
+	if !d.dates.Cut(whole, entry.Shared) {
+		return nil, nil
+	}
+	c, err := chatfile.FromCopy(whole)
+	if err != nil {
+		return nil, err
+	}
+	if d.query.Space == "" {
+		c.Space = space
+	}
+	for _, name := range whole.Session.Texts {
+		text, err := d.svc.Text(ctx, space, id, name)
+		if err != nil {
+			return nil, err
+		}
+		if text.Text != "" {
+			session.Assign(&c.Texts, name, text.Text)
+		}
+	}
+	line, err := rawjson.Marshal(&c)
+	return append(line, '\n'), err
+}
+
+// showOrigins gives the messages of a copy their origins. A copy leaves those out, because they mean nothing in another cluster.
+func showOrigins(part *session.Copy) {
+	for i := range part.Messages {
+		m := &part.Messages[i].Message
+		m.Origin = string(m.Dot.Origin)
+	}
+}

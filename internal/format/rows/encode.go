@@ -1,0 +1,99 @@
+package rows
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/csv"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/format/rawjson"
+	"github.com/causeway-sync/causeway/internal/session/approvals"
+)
+
+// The names of the two encodings.
+const (
+	CSV       = "csv"
+	JSONLines = "rows"
+)
+
+// IsFormat reports whether a name is that of an encoding of rows.
+func IsFormat(name string) bool { return name == CSV || name == JSONLines }
+
+// Header returns what a file of a format begins with. The byte order mark tells a spreadsheet that the file is UTF-8.
+func Header(format string) string {
+	if format != CSV {
+		return ""
+	}
+	return "\ufeffspace,session,person,time,role,text,model,site,human,author,message,approvals\n"
+}
+
+// Encode returns the lines of some rows.
+func Encode(format string, list []Row) ([]byte, error) {
+	var out bytes.Buffer
+	if format == CSV {
+		records := make([][]string, len(list))
+		for i := range list {
+			records[i] = list[i].cells()
+		}
+		err := csv.NewWriter(&out).WriteAll(records)
+		return out.Bytes(), err
+	}
+	for i := range list {
+		line, err := rawjson.Marshal(&list[i])
+		if err != nil {
+			return nil, err
+		}
+		out.Write(append(line, '\n'))
+	}
+	return out.Bytes(), nil
+}
+
+func (r *Row) cells() []string {
+	return []string{
+		asText(r.Space), asText(r.Session), asText(r.Person), r.Time.Format(timeLayout), asText(r.Role), asText(r.Text),
+		asText(r.Model), asText(r.Site), strconv.FormatBool(r.Human), asText(r.Author), asText(r.Message), asText(describe(r.Approvals)),
+	}
+}
+
+const timeLayout = "2006-01-02T15:04:05.000Z07:00"
+
+// describe returns a line for each step of some approvals.
+func describe(list []approvals.Approval) string {
+	var lines []string
+	add := func(at time.Time, words ...string) {
+		if !at.IsZero() {
+			words = slices.Insert(words, 1, at.UTC().Format(timeLayout))
+		}
+		lines = append(lines, strings.Join(slices.DeleteFunc(words, func(word string) bool { return word == "" }), " "))
+	}
+	for _, a := range list {
+		add(a.AskedAt, "proposed", a.Tool, string(a.Arguments), string(a.Question))
+		for _, d := range a.Decisions {
+			add(d.At, "decided", "by", cmp.Or(d.By, "-"), "at", d.Node+":", string(d.Verdict), string(d.Arguments), string(d.Reason))
+		}
+		for _, o := range append([]*approvals.Outcome{a.Outcome}, a.OtherOutcomes...) {
+			if o != nil {
+				add(o.At, string(o.State), string(o.Arguments))
+			}
+		}
+	}
+	return strings.Join(lines, "\n")
+}
+
+// converted matches the cells that a spreadsheet may take for a formula, a number, a date or a truth value: all that begin
+// with neither a letter nor a bracket, and a few words.
+var converted = regexp.MustCompile(`(?i)^[^\pL\[{]|^(true|false)\s*$|^(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*[\s.,/-]*\d[\d\s.,/:-]*$`)
+
+// asText puts an apostrophe before a cell that a spreadsheet may convert. A cell that begins with an apostrophe gets one
+// too, so a program gets each text back by removing one.
+func asText(cell string) string {
+	cell = strings.ToValidUTF8(cell, "\ufffd")
+	if converted.MatchString(cell) {
+		return "'" + cell
+	}
+	return cell
+}

@@ -1,0 +1,146 @@
+// Package rows makes the flat format of an export, which has a row for each message, as CSV or JSON lines.
+//
+// The package is pure.
+package rows
+
+import (
+	"cmp"
+	"encoding/json"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/format/modelapi"
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/approvals"
+	"github.com/causeway-sync/causeway/internal/session/excerpt"
+	"github.com/causeway-sync/causeway/internal/session/said"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// Row is one message. docs/reference/export-format.md describes the columns.
+type Row struct {
+	Space   string    `json:"space"`
+	Session string    `json:"session"`
+	Person  string    `json:"person"`
+	Time    time.Time `json:"time"`
+	Role    string    `json:"role"`
+	Text    string    `json:"text"`
+	Model   string    `json:"model"`
+	Site    string    `json:"site"`
+	Human   bool      `json:"human"`
+	Author  string    `json:"author"`
+	Message string    `json:"message"`
+
+	Approvals []approvals.Approval `json:"approvals,omitempty"`
+}
+
+// Of returns the rows of a session's messages in a range of dates. The copy is whole, and its messages have their origins.
+func Of(space string, whole *session.Copy, dates excerpt.Range) []Row {
+	messages := make([]session.Message, len(whole.Messages))
+	for i := range whole.Messages {
+		messages[i] = whole.Messages[i].Message
+	}
+	answers, people := said.Answers(messages), peopleOf(whole.Session.Labels)
+	asked := map[string][]approvals.Approval{} // by message
+	for i := range messages {
+		asked[messages[i].ID] = nil
+	}
+	var apart []approvals.Approval // from before the first message, or of a message that a compaction has removed
+	for _, a := range approvals.InCopy(whole.Changes) {
+		if _, stored := asked[a.Message]; stored {
+			asked[a.Message] = append(asked[a.Message], a)
+		} else if dates.Has(a.AskedAt) {
+			apart = append(apart, a)
+		}
+	}
+	var list []Row
+	for i := range messages {
+		m := &messages[i]
+		s, person := said.Of(m), people.next(m)
+		if !dates.Has(m.At) {
+			continue
+		}
+		if s.Hidden || said.IsState(m.Role) && m.Role != memoryRole {
+			if len(list) > 0 { // an approval that belongs to no call names the last message, which may have no row
+				last := &list[len(list)-1]
+				last.Approvals = append(last.Approvals, asked[m.ID]...)
+			}
+			continue
+		}
+		row := Row{
+			Space: space, Session: whole.Session.ID, Person: person, Time: m.At.UTC(), Role: m.Role, Text: s.Text(), Model: modelOf(m),
+			Site: vclock.Origin(m.Origin).Node(), Human: s.Human || isQuestion(m, s), Author: s.Author, Message: m.ID,
+			Approvals: asked[m.ID],
+		}
+		if m.Redacted {
+			row.Text = "[redacted]"
+		}
+		answer := answers[m.ID]
+		if answer != nil {
+			row.Model, row.Site = answer.Model, cmp.Or(answer.Node, row.Site)
+		}
+		list = append(list, row)
+	}
+	if len(list) > 0 {
+		list[0].Approvals = append(apart, list[0].Approvals...)
+	}
+	return list
+}
+
+// memoryRole is the role of an item in the memory store. The other state of adapters only repeats messages.
+const memoryRole = "memory"
+
+// isQuestion reports whether a user has written a message. Some APIs give the results of tools the role "user" too.
+func isQuestion(m *session.Message, s said.Message) bool {
+	return modelapi.RoleFor(m.Role) == modelapi.User && (!s.Has(modelapi.PieceResult) || s.Words() != "")
+}
+
+// modelOf returns the model that the metadata of a message names, or "".
+func modelOf(m *session.Message) string {
+	return cmp.Or(textAt(m.Metadata, "model"), textAt(m.Metadata, "langchain", "response_metadata", "model_name"))
+}
+
+// textAt returns the string at a path of members, or "".
+func textAt(value json.RawMessage, path ...string) (text string) {
+	for name, member := range modelapi.Members(value) {
+		if name != path[0] {
+			continue
+		}
+		if len(path) > 1 {
+			return textAt(member, path[1:]...)
+		}
+		if json.Unmarshal(member, &text) == nil {
+			return text
+		}
+	}
+	return ""
+}
+
+// people finds the person of each message of a session.
+type people struct {
+	first  string            // the label "user"
+	shared bool              // several people have asked
+	askers map[string]string // names by tag
+	others bool              // the turn of another asker lies behind
+}
+
+func peopleOf(labels map[string]string) *people {
+	p := &people{first: labels[session.UserLabel], shared: session.IsShared(labels), askers: map[string]string{}}
+	for _, name := range append(session.NamesIn(labels), session.AskersIn(labels)...) {
+		p.askers[session.AskerTag(name)] = name
+	}
+	return p
+}
+
+// next returns the person of the next message. As for an erasure, a message without an asker belongs to the first asker
+// until somebody else has asked, and then to nobody.
+func (p *people) next(m *session.Message) string {
+	if !p.shared {
+		return p.first
+	}
+	tag := session.AskerOf(m.Metadata)
+	if tag == "" && !p.others {
+		return p.first
+	}
+	p.others = p.others || p.askers[tag] != p.first
+	return p.askers[tag]
+}

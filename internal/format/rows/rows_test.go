@@ -1,0 +1,63 @@
+package rows
+
+import (
+	"encoding/csv"
+	"encoding/json"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/excerpt"
+	"github.com/causeway-sync/causeway/internal/testing/purity"
+)
+
+func TestPure(t *testing.T) { purity.Check(t) }
+
+func TestTextStaysText(t *testing.T) {
+	t.Parallel()
+	marked := []string{"=1+1", "+49 30 1", "-5", "@SUM(A1)", "\t=1", "\r=1", " =1", "＝1", "007", "1e5", "3/4", "(5)", "$5", ".5",
+		"TRUE", "March 3", "SEPT2", "'quoted'", `"=1"`}
+	plain := []string{"", "Hello", "Größe 5", "你好", "May I?", "true love", "[call f] {}", "a,\"b\"\r\n=c"}
+	for _, text := range slices.Concat(marked, plain) {
+		lines, err := Encode(CSV, []Row{{Person: text, Text: text}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		records, err := csv.NewReader(strings.NewReader(Header(CSV) + string(lines))).ReadAll()
+		want := strings.ReplaceAll(text, "\r\n", "\n") // as the reader does
+		if slices.Contains(marked, text) {
+			want = "'" + want
+		}
+		if err != nil || len(records) != 2 || records[0][0] != "\ufeffspace" || records[1][2] != want || records[1][5] != want {
+			t.Errorf("CSV of %q = %q, %v; want a byte order mark, and the cells %q", text, records, err, want)
+		}
+	}
+}
+
+func TestRowsNameThePersonAndTheModel(t *testing.T) {
+	t.Parallel()
+	bob := session.AskerTag("bob")
+	whole := session.Copy{Session: &session.CopiedSession{ID: "team"}}
+	whole.Session.Labels = map[string]string{"user": "ann", session.AskerPrefix + bob: "bob"}
+	cases := []struct {
+		role, metadata, person, model string
+		human                         bool
+	}{
+		{"user", `{}`, "ann", "", true},
+		{"assistant", `{"langchain":{"response_metadata":{"model_name":"small"}}}`, "ann", "small", false},
+		{"user", `{"asker":"` + bob + `"}`, "bob", "", true},
+		{"assistant", `{"human":true}`, "", "", true},
+		{"assistant", `{"model":"large","asker":"` + session.AskerTag("ann") + `"}`, "ann", "large", false},
+	}
+	for _, c := range cases {
+		m := session.Message{Role: c.role, Content: json.RawMessage(`"Hi"`), Metadata: json.RawMessage(c.metadata)}
+		whole.Messages = append(whole.Messages, session.CopiedMessage{Message: m})
+	}
+	list := Of("shop", &whole, excerpt.Range{})
+	for i, c := range cases {
+		if r := list[i]; r.Person != c.person || r.Model != c.model || r.Human != c.human || r.Text != "Hi" {
+			t.Errorf("row of %+v = %+v", c, r)
+		}
+	}
+}

@@ -1,0 +1,98 @@
+package node
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/excerpt"
+	"github.com/causeway-sync/causeway/internal/sync/uplink"
+)
+
+// ListExport implements [service.Eraser]. A page ends after it has looked at q.Limit sessions.
+func (n *Node) ListExport(ctx context.Context, q service.ExportQuery) (service.ExportList, error) {
+	list := service.ExportList{Sessions: []excerpt.Entry{}}
+	afterSpace, afterID, valid := strings.Cut(q.After, "/")
+	if q.After != "" && (!valid || !session.ValidName(afterSpace)) {
+		return list, fmt.Errorf("after is not the next of a page: %w", session.ErrInvalid)
+	}
+	spaces, err := n.spacesToExport(ctx, q, &list.ExportGaps)
+	if err != nil {
+		return list, err
+	}
+	first, _ := slices.BinarySearch(spaces, afterSpace)
+	for _, space := range spaces[first:] {
+		find := excerpt.Query{Label: q.Label, From: q.From, Limit: q.Limit}
+		if space == afterSpace {
+			find.After = afterID
+		}
+		var found excerpt.Found
+		err := n.read(ctx, func(r session.Reader) (err error) {
+			found, err = excerpt.Find(r, space, find)
+			return err
+		})
+		if err != nil {
+			return list, fmt.Errorf("space %s: %w", space, err)
+		}
+		list.Sessions, list.Expired = append(list.Sessions, found.Entries...), list.Expired+found.Expired
+		q.Limit -= found.Looked
+		if q.Limit <= 0 {
+			list.Next = space + "/" + found.Last
+			break
+		}
+	}
+	return list, nil
+}
+
+// spacesToExport returns the sorted spaces of a query, and fills in what the export may lack.
+func (n *Node) spacesToExport(ctx context.Context, q service.ExportQuery, gaps *service.ExportGaps) ([]string, error) {
+	gaps.Behind = n.Behind(q.Space)
+	if q.Space != "" {
+		gaps.Away = n.awaySites([]string{q.Space})
+		return []string{q.Space}, n.carried(q.Space)
+	}
+	spaces, notCovered, err := n.spacesToSearch(ctx, q.Readable)
+	if err != nil {
+		return nil, err
+	}
+	slices.Sort(spaces)
+	gaps.NotCovered = notCovered
+	switch {
+	case q.Readable("*"): // an edge may have a space that no other node knows yet
+		gaps.Away = n.awaySites(nil)
+	case len(spaces) > 0:
+		gaps.Away = n.awaySites(spaces)
+	}
+	return spaces, nil
+}
+
+// AwaySites implements [service.Eraser].
+func (n *Node) AwaySites(_ context.Context, space string) ([]service.AwaySite, error) {
+	return n.awaySites([]string{space}), nil
+}
+
+// awaySites lists the nodes that do not sync, and may write to one of the spaces. nil stands for all spaces.
+func (n *Node) awaySites(spaces []string) (away []service.AwaySite) {
+	core, isCore := n.role.(CoreRole)
+	if !isCore {
+		attached := true
+		if n.uplink != nil {
+			n.uplink.call(func(u *uplink.Uplink) { attached = u.AttachedTo() != "" })
+		}
+		if !attached {
+			away = append(away, service.AwaySite{Node: "core"})
+		}
+		return away
+	}
+	edges := slices.DeleteFunc(core.Edges(), func(e service.EdgeStatus) bool { return e.State == service.EdgeConnected })
+	if spaces != nil {
+		edges = core.EdgesUsing(edges, spaces)
+	}
+	for _, e := range edges {
+		away = append(away, service.AwaySite{Node: e.Node, Site: e.Site, Contact: e.Contact})
+	}
+	return away
+}
