@@ -47,6 +47,8 @@ type Query struct {
 	// KeepQuestion, with Tokens, keeps the user's messages that begin the last turn whole, even if they do not fit. If some of
 	// them are unsaved, only those are the question.
 	KeepQuestion bool
+	// Without, with Model, has the ids of users' messages that the page leaves out.
+	Without []string
 	// SkipAway, with Model, begins the page behind the messages that are only at the core, instead of fetching them.
 	SkipAway bool
 	// Media, with Model, bounds the pictures, sounds and files of the stored turns before the last one. It may be nil.

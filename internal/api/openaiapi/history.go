@@ -27,6 +27,7 @@ type view struct {
 	past     plainPast         // belongs among unsaved
 	fitted   bool              // the earliest turns may be left out for every model, not only for a fallback
 	question []json.RawMessage // see [modelserver.Added]
+	without  []string          // the unanswered questions that are left out after a refusal
 
 	cutsInput bool // of the last read; see [session.ModelPage]
 	needed    int  // of the last read; see [modelserver.Request].Needed
@@ -81,7 +82,7 @@ func (e *Endpoint) history(ctx context.Context, t *turn, room *session.Allowance
 	}
 	q := session.Query{
 		Model: true, Repair: true, For: string(api), SystemInPlace: true, Before: t.view.before, Branch: t.view.branch,
-		Unsaved: &session.Append{Messages: t.view.unsaved}, KeepInstructions: true, Allowance: room,
+		Unsaved: &session.Append{Messages: t.view.unsaved}, KeepInstructions: true, Allowance: room, Without: t.view.without,
 	}
 	truncation := t.request.text("truncation")
 	if tokens > 0 {
@@ -125,7 +126,7 @@ func (e *Endpoint) history(ctx context.Context, t *turn, room *session.Allowance
 	default:
 		t.view.needed = instructions + page.Needed
 	}
-	hasGap := page.Next != "" || t.away
+	hasGap := page.Next != "" || t.away || len(t.view.without) > 0
 	if hasGap {
 		page.Wire = withGapNote(page.Wire)
 	}

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"log/slog"
 	"maps"
+	"math"
 	"net/http"
 	"slices"
 
@@ -49,6 +50,31 @@ func (b *backlog) remaining(rec *record) []string {
 // dealsWith reports whether the turn's answer ends the wait of a question.
 func (b *backlog) dealsWith(id string) bool {
 	return b.covered[id] || b.inView[id] && (b.keptIDs == nil || slices.Contains(b.keptIDs, id))
+}
+
+// leaveOutUnanswered takes the earlier questions that no response has as its input out of a turn's view. A server may refuse such
+// a question, and would then refuse every later turn. That also holds after staff have replied. A pinned question stays.
+func (e *Endpoint) leaveOutUnanswered(ctx context.Context, t *turn) error {
+	if !t.exists || isChain(t.at.session) || !t.view.stored && t.rec.Apart == nil {
+		return nil
+	}
+	answered := map[string]bool{}
+	for msg, err := range e.backwards(service.WithAsStored(ctx), t.cmd.Space, t.cmd.Session, math.MaxInt, &session.Allowance{Bytes: runBytes}) {
+		if err != nil {
+			return err
+		}
+		if rec, _ := recordOf(msg); closing.Is(msg.ID) && rec.answered() {
+			for _, id := range rec.Input {
+				answered[id] = true
+			}
+		}
+		stays := answered[msg.ID] || slices.Contains(t.rec.Input, msg.ID) || modelapi.Pinned(msg.Metadata)
+		if session.IsUnanswered(msg.ID) && msg.Role == modelapi.User && !msg.Redacted && !stays {
+			t.view.without = append(t.view.without, msg.ID)
+			delete(t.backlog.inView, msg.ID)
+		}
+	}
+	return nil
 }
 
 // keepQuestion stores the input of a turn that the models have failed with an error, and returns the error for the client.

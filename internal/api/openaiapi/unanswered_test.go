@@ -319,12 +319,13 @@ func TestDeletingAResponseTakesItsFailedQuestion(t *testing.T) {
 	}
 }
 
-func TestExpiredLinkOfAFailedQuestionDoesNotEndTheChat(t *testing.T) {
+// refusing has a model that takes links, and that refuses each request with a text by an error.
+func refusing(t *testing.T, text, refusal string) *fixture {
 	f := newFixture(t)
 	cloud := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		body, err := io.ReadAll(r.Body)
-		if err == nil && !f.down.Load() && bytes.Contains(body, []byte("expired.png")) {
-			http.Error(w, `{"error":{"code":"invalid_image_url","message":"Error while downloading the image."}}`, http.StatusBadRequest)
+		if err == nil && !f.down.Load() && bytes.Contains(body, []byte(text)) {
+			http.Error(w, refusal, http.StatusBadRequest)
 			return
 		}
 		r.Body = io.NopCloser(bytes.NewReader(body))
@@ -338,6 +339,41 @@ func TestExpiredLinkOfAFailedQuestionDoesNotEndTheChat(t *testing.T) {
 	t.Cleanup(pool.Close)
 	f.options.Models = pool
 	f.start()
+	return f
+}
+
+func TestRefusedQuestionDoesNotEndTheChat(t *testing.T) {
+	f := refusing(t, "poison", `{"error":{"code":"content_filter","message":"Filtered."}}`)
+	for _, how := range []string{"conversation", "stream", "previous_response_id"} {
+		id := f.conversation()
+		in := object{"conversation": id}
+		f.down.Store(true)
+		f.ask("one", in).is(503)
+		f.down.Store(false)
+		first := f.ask("one", in).id()
+		next := func(response string) object {
+			if how == "previous_response_id" {
+				return object{how: response}
+			}
+			return object{"conversation": id, "stream": how == "stream"}
+		}
+		f.down.Store(true)
+		f.ask("poison", next(first)).is(503)
+		f.down.Store(false)
+		f.ask("poison", next(first)).is(400, "content_filter")
+		second := f.ask("two", next(first)).is(200, `said: "one", "two".`)
+		second.ignored("history")
+		third := f.ask("three", next(second.id())).is(200, `said: "one", "two", "three".`).id()
+		f.get("sessions/"+id).is(200, "waiting.failed")
+		f.do("POST", "sessions/"+id+"/messages", says("assistant", "Call us.")).is(201)
+		f.ask("four", next(third)).is(200, `"three", "four".`)
+		f.get("sessions/"+id).is(200, "!waiting")
+		f.ask("more poison", in).is(400, "content_filter")
+	}
+}
+
+func TestExpiredLinkOfAFailedQuestionDoesNotEndTheChat(t *testing.T) {
+	f := refusing(t, "expired.png", `{"error":{"code":"invalid_image_url","message":"Error while downloading the image."}}`)
 	photo := []object{{"role": "user", "content": []object{{"type": "input_text", "text": "rash"},
 		{"type": "input_image", "image_url": "https://photos.test/expired.png"}}}}
 	for _, how := range []string{"conversation", "previous_response_id"} {
@@ -347,11 +383,12 @@ func TestExpiredLinkOfAFailedQuestionDoesNotEndTheChat(t *testing.T) {
 		if how == "previous_response_id" {
 			in = object{how: first}
 		}
-		in["truncation"] = "auto" // only a fitted history loses links
 		f.down.Store(true)
 		f.ask(photo, in).is(503)
 		f.down.Store(false)
 		f.ask(photo, in).is(400, "invalid_image_url")
+		f.ask("Hello?", in).is(200, "!rash", "Hello?").ignored("history")
+		in["truncation"] = "auto" // a fitted history loses only the link
 		f.ask("Hello?", in).is(200, "rash", "left out", "Hello?").ignored("history")
 	}
 }

@@ -175,7 +175,7 @@ func (v *modelView) walk(before, after uint64) (err error) {
 		if u.unitBody, err = v.nextUnit(&held, at.Slot, g, ends); err != nil {
 			return err
 		}
-		if u.unitBody == nil {
+		if u.unitBody == nil || u.speaks && slices.Contains(v.q.Without, u.id) {
 			if ends {
 				break
 			}
