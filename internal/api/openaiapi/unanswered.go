@@ -36,6 +36,9 @@ type backlog struct {
 	inView    map[string]bool // those that the model gets, unless fitting leaves them out
 	keptIDs   []string        // of the last history that was read; see [session.ModelPage]
 	failed    bool            // no model has answered the turn
+
+	captions map[string][]string // by question that has a picture or file: its texts
+	noted    []string            // the texts of the messages in which the model has got a note for a picture or file
 }
 
 // remaining returns the questions that still wait behind a record.
@@ -49,7 +52,7 @@ func (b *backlog) remaining(rec *record) []string {
 
 // dealsWith reports whether the turn's answer ends the wait of a question.
 func (b *backlog) dealsWith(id string) bool {
-	return b.covered[id] || b.inView[id] && (b.keptIDs == nil || slices.Contains(b.keptIDs, id))
+	return b.covered[id] || b.inView[id] && (b.keptIDs == nil || slices.Contains(b.keptIDs, id)) && !b.lostFile(id)
 }
 
 // leaveOutUnanswered takes the earlier questions that no response has as its input out of a turn's view. A server may refuse such
@@ -152,7 +155,7 @@ func (e *Endpoint) readBacklog(ctx context.Context, t *turn, doc *session.Docume
 	}
 	first := b.covered == nil
 	if first {
-		b.covered, b.inView = map[string]bool{}, map[string]bool{}
+		b.covered, b.inView, b.captions = map[string]bool{}, map[string]bool{}, map[string][]string{}
 	}
 	b.version, b.listed = doc.Version, waiting.Failed.In(doc.Labels)
 	b.hasRoom = len(session.WithoutFallback(doc.Labels)) < session.MaxLabels
@@ -170,6 +173,7 @@ func (e *Endpoint) readBacklog(ctx context.Context, t *turn, doc *session.Docume
 			b.covered[msg.ID] = true
 		} else if getsSession || t.view.resends(msg) {
 			b.inView[msg.ID] = true
+			b.readCaptions(msg)
 		}
 	}
 	if first && len(u.all) > 0 {

@@ -258,6 +258,23 @@ func TestFailedPhotoDoesNotEndTheChat(t *testing.T) {
 	}
 	f.holds(id, 1)
 	f.ask("Hello?", object{"conversation": id}).is(200, "rash", "left out", "Hello?")
+	f.get("sessions/"+id).is(200, "waiting.failed")
+	f.do("POST", "sessions/"+id+"/messages", says("assistant", "Call us.")).is(201)
+	f.ask("Thanks.", object{"conversation": id}).is(200)
+	f.get("sessions/"+id).is(200, "!waiting")
+}
+
+func TestPhotoThatAModelGetsEndsItsWait(t *testing.T) {
+	f := newFixture(t)
+	id := f.conversation()
+	in := object{"conversation": id, "model": "responses"}
+	link := []object{{"type": "input_text", "text": "mole"}, {"type": "input_image", "image_url": "https://photos.test/mole.png"}}
+	f.do("POST", "sessions/"+id+"/messages", object{"messages": []object{{"role": "user", "content": link}, says("assistant", "Fine.")}}).is(201)
+	f.down.Store(true)
+	f.ask(f.photoOf(32), in).is(503)
+	f.down.Store(false)
+	f.ask("Hello?", in).is(200, "mole", "left out", "rash")
+	f.get("sessions/"+id).is(200, "!waiting")
 }
 
 func TestOnlyTheSameQuestionOfTheSamePersonIsARetry(t *testing.T) {
@@ -390,6 +407,7 @@ func TestExpiredLinkOfAFailedQuestionDoesNotEndTheChat(t *testing.T) {
 		f.ask("Hello?", in).is(200, "!rash", "Hello?").ignored("history")
 		in["truncation"] = "auto" // a fitted history loses only the link
 		f.ask("Hello?", in).is(200, "rash", "left out", "Hello?").ignored("history")
+		f.get("sessions/"+id).is(200, "waiting.failed")
 	}
 }
 

@@ -136,6 +136,8 @@ type Result struct {
 	responses.Answer
 	Model    string // the name of the model at the server that answered
 	Fallback bool   // an earlier server is down, or does not take the input's media
+
+	History []json.RawMessage // as that server has got it
 }
 
 // Options are what a pool takes from its node. All may be zero.

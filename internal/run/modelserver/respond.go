@@ -120,7 +120,7 @@ func (p *Pool) askInOrder(ctx context.Context, r *Request, emit func(Event) erro
 		}
 		why, failed := errors.AsType[failure](err)
 		if !failed {
-			return Result{Model: c.Model, Fallback: c.fallback, Answer: a}, err
+			return Result{Model: c.Model, Fallback: c.fallback, Answer: a, History: c.history}, err
 		}
 		p.blame(ctx, c.server, why)
 		if c.began {
