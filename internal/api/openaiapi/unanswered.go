@@ -311,7 +311,7 @@ func (v *view) resends(msg *session.Message) bool {
 
 // saysSame compares a draft with a message as it is stored, including pictures and files.
 func saysSame(d *session.Draft, msg *session.Message) bool {
-	return d.Role == msg.Role && !msg.Redacted && msg.EditedAt == nil &&
+	return d.Role == msg.Role && !msg.Redacted &&
 		sameValue(d.Content, large.Fingerprinted(msg.Content)) && sameValue(d.More, large.Fingerprinted(msg.More))
 }
 

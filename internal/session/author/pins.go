@@ -35,7 +35,8 @@ func (w *author) isPinned(id string) (bool, error) {
 	return slices.ContainsFunc(pins, func(msg session.PinnedMessage) bool { return msg.ID == id }), err
 }
 
-// pin returns the edit that pins or unpins a message.
+// pin returns the edits that pin or unpin a message. Every edit has content, so the first one would hide a concurrent edit of
+// the content. The second one prevents that: package build gives it the rank that the content had before.
 func (w *author) pin(id string, pinned bool) ([]session.Body, error) {
 	msg, err := w.storedMessage(id)
 	if err != nil {
@@ -45,7 +46,10 @@ func (w *author) pin(id string, pinned bool) ([]session.Body, error) {
 	if !ok || len(msg.Content) == 0 {
 		return nil, fmt.Errorf("a pin needs a message with content, and with metadata that is an object: %w", session.ErrInvalid)
 	}
-	return one(session.Edit{Message: id, Content: msg.Content, Metadata: metadata}), nil
+	return []session.Body{
+		session.Edit{Message: id, Content: msg.Content, Metadata: metadata},
+		session.Edit{Message: id, Content: msg.Content},
+	}, nil
 }
 
 // storedMessage reads a message that the session has.
@@ -68,8 +72,9 @@ func (w *author) storedMessage(id string) (session.Message, error) {
 // only repeat an accepted write, such as an import, are not checked.
 func (w *author) checkPins(ops []session.Op) error {
 	_, appends := w.Cmd.Do.(session.Append)
-	_, edits := w.Cmd.Do.(session.EditMessage)
-	if !appends && !edits || w.Cmd.Said != nil {
+	do, edits := w.Cmd.Do.(session.EditMessage)
+	unpins := do.Pin != nil && !*do.Pin
+	if !appends && !edits || unpins || w.Cmd.Said != nil {
 		return nil
 	}
 	written, err := w.pinnedBy(ops)

@@ -102,6 +102,9 @@ func (w *Builder) Ops(env Env, bodies []session.Body) ([]session.Op, error) {
 			op.Clock = op.Made()
 			op.Clock.Trust = clocksync.Unsynced // the op keeps its rank, and no node trusts its time
 		}
+		if err := w.keepContentRank(&op); err != nil {
+			return nil, err
+		}
 		if err := w.Narrow(&op); err != nil {
 			return nil, err
 		}

@@ -14,10 +14,10 @@ import (
 // This file settles the questions that no model answered at one site, and that the client has retried at another.
 
 // dropRetried drops each unanswered question that another site has stored too. Of two unanswered ones the later goes, so
-// that two core nodes never remove each other's original.
+// that two core nodes never remove each other's original. An edit or a pin of the question is carried over.
 func (w *window) dropRetried() {
 	for _, m := range w.messages {
-		if !session.IsUnanswered(m.id) || m.role != modelapi.User || m.drop || !m.unchanged() {
+		if !session.IsUnanswered(m.id) || m.role != modelapi.User || m.drop || !m.intact() {
 			continue
 		}
 		at := slices.IndexFunc(w.messages, func(other *message) bool { return w.takesPlaceOf(other, m) })
@@ -27,13 +27,10 @@ func (w *window) dropRetried() {
 	}
 }
 
-// unchanged reports whether the session shows a message as it was written.
-func (m *message) unchanged() bool { return m.intact() && !m.place().entry.Edited }
-
 // takesPlaceOf reports whether a message is another attempt of an unanswered question, and is the one to stay.
 func (w *window) takesPlaceOf(other, question *message) bool {
 	if other == question || other.hearsay || other.drop || other.saw(question) || question.saw(other) ||
-		!other.unchanged() || !asksSame(other, question) {
+		!other.intact() || !asksSame(other, question) {
 		return false
 	}
 	// People repeat themselves. The two are different questions if either site has stored both, or if both have an answer.
