@@ -28,6 +28,7 @@ type view struct {
 	fitted   bool              // the earliest turns may be left out for every model, not only for a fallback
 	question []json.RawMessage // see [modelserver.Added]
 	without  []string          // the unanswered questions that are left out after a refusal
+	hasPins  bool              // unsaved has the pinned messages of the session
 
 	cutsInput bool // of the last read; see [session.ModelPage]
 	needed    int  // of the last read; see [modelserver.Request].Needed
@@ -103,6 +104,12 @@ func (e *Endpoint) history(ctx context.Context, t *turn, room *session.Allowance
 	if errors.Is(err, session.ErrHistoryAway) && !t.away && truncation != "disabled" {
 		t.away = true
 		page, err = read()
+	}
+	if err == nil && page.Next != "" && t.exists && !t.view.stored && !t.view.hasPins && (tokens > 0 || t.view.fitted) {
+		if err = e.addPins(ctx, t); err == nil && t.view.hasPins {
+			q.Unsaved.Messages = t.view.unsaved
+			page, err = read()
+		}
 	}
 	switch {
 	case err != nil:

@@ -2,6 +2,7 @@ package openaiapi_test
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -61,5 +62,34 @@ func TestOnlyAChangeOfItsInputDropsABackgroundResponse(t *testing.T) {
 	f.do("PATCH", question, object{"content": "No walnuts."}).is(200)
 	if got := f.get(response).Body.String(); strings.Contains(got, "in_progress") {
 		t.Errorf("the response goes on after an edit: %s", got)
+	}
+}
+
+func TestFittingKeepsThePinsOfAResentHistory(t *testing.T) {
+	f := smallFallback(t, 1000)
+	for _, api := range []string{"chat", "responses"} {
+		ask := func(chat ...object) (modelGot string) {
+			path, body := "/chat/completions", object{"model": "chat", "messages": chat}
+			if api == "responses" {
+				path, body = "/responses", object{"model": "chat", "input": chat}
+			}
+			f.do("POST", path, body, "Causeway-Session", api).is(200)
+			return <-f.asked
+		}
+		allergy, messages := says("user", "No nuts."), "sessions/"+api+"/messages"
+		ask(allergy)
+		first := messages + "/" + f.get(messages).find("id", "msg_")
+		chat := slices.Concat([]object{says("system", "Be kind."), allergy, says("assistant", "Noted.")}, smallTalk(40))
+		for i, step := range []struct {
+			edit          object
+			nuts, walnuts int
+		}{{object{"pinned": true}, 1, 0}, {object{"content": "No walnuts."}, 0, 1}, {object{"pinned": false}, 0, 0}} {
+			f.do("PATCH", first, step.edit).is(200)
+			got := ask(append(chat, says("user", fmt.Sprint("Cake ", i, "?")))...)
+			fitted := strings.Contains(got, gapNote) && strings.Contains(got, "q39.") && !strings.Contains(got, "q0.")
+			if !fitted || strings.Count(got, "No nuts.") != step.nuts || strings.Count(got, "No walnuts.") != step.walnuts {
+				t.Errorf("%s after %v: the model got %s", api, step.edit, got)
+			}
+		}
 	}
 }

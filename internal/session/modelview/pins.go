@@ -28,7 +28,6 @@ func (v *modelView) readPins(before, after uint64) error {
 			return err
 		}
 	}
-	v.pinned = map[uint64]bool{}
 	for _, slot := range slots {
 		if !v.line.has(slot) {
 			continue
@@ -66,9 +65,16 @@ func (v *modelView) pinnedSlots() ([]uint64, error) {
 	return *slots, err
 }
 
+func (v *modelView) markPinned(slot uint64) {
+	if v.pinned == nil {
+		v.pinned = map[uint64]bool{}
+	}
+	v.pinned[slot] = true
+}
+
 // addPin adds the pinned message at a place. A tool call or result, which only an import can pin, stays with its turn.
 func (v *modelView) addPin(place views.Spot) error {
-	v.pinned[place.Slot] = true
+	v.markPinned(place.Slot)
 	if slices.ContainsFunc(v.system, func(u unit) bool { return u.place.Slot == place.Slot }) {
 		return nil
 	}

@@ -48,9 +48,16 @@ func (v *modelView) readUnsaved(before uint64) error {
 			return err
 		}
 		slot := firstUnsavedSlot + uint64(i)
+		pinned := modelapi.Pinned(list[i].head.Metadata) && len(list[i].Calls) == 0
+		if pinned {
+			v.markPinned(slot)
+		}
 		if list[i].Role == modelapi.System {
 			v.system = append(v.system, unit{body, unsavedSpot(slot)})
 			continue
+		}
+		if pinned {
+			v.pins = append(v.pins, unit{body, unsavedSpot(slot)})
 		}
 		v.unsaved[slot], v.unsavedSlots = &modelGroup{heads: true, body: body}, append(v.unsavedSlots, slot)
 	}
