@@ -13,7 +13,7 @@ func TestPinHidesNoConcurrentEdit(t *testing.T) {
 	for _, editedBefore := range []bool{false, true} {
 		s := base.fresh(t)
 		s.say(office, nil, "<q1>")
-		id := s.idsOf(office, "q1")[0]
+		id := s.idsOf(office, "<q1>")[0]
 		if editedBefore {
 			s.edit(office, id, object{"content": "No nuts."})
 		}
@@ -39,7 +39,7 @@ func TestRetryDoesNotDoubleAPinnedQuestion(t *testing.T) {
 				s.try(office, way{api: "chat"}, 200, q1)
 				s.sync()
 				s.try(shop, w, 503, q1, a1, q2)
-				s.edit(shop, s.idsOf(shop, "q2")[0], object{"pinned": true})
+				s.edit(shop, s.idsOf(shop, "<q2>")[0], object{"pinned": true})
 				s.try(site, w, 200, q1, a1, q2)
 				s.have("q1 a1 q2 a2")
 				s.waits(false)
