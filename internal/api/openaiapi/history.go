@@ -27,6 +27,8 @@ type view struct {
 	past     plainPast         // belongs among unsaved
 	fitted   bool              // the earliest turns may be left out for every model, not only for a fallback
 	question []json.RawMessage // see [modelserver.Added]
+	without  []string          // the unanswered questions that are left out after a refusal
+	hasPins  bool              // unsaved has the pinned messages of the session
 
 	cutsInput bool // of the last read; see [session.ModelPage]
 	needed    int  // of the last read; see [modelserver.Request].Needed
@@ -81,7 +83,7 @@ func (e *Endpoint) history(ctx context.Context, t *turn, room *session.Allowance
 	}
 	q := session.Query{
 		Model: true, Repair: true, For: string(api), SystemInPlace: true, Before: t.view.before, Branch: t.view.branch,
-		Unsaved: &session.Append{Messages: t.view.unsaved}, KeepInstructions: true, Allowance: room,
+		Unsaved: &session.Append{Messages: t.view.unsaved}, KeepInstructions: true, Allowance: room, Without: t.view.without,
 	}
 	truncation := t.request.text("truncation")
 	if tokens > 0 {
@@ -102,6 +104,12 @@ func (e *Endpoint) history(ctx context.Context, t *turn, room *session.Allowance
 	if errors.Is(err, session.ErrHistoryAway) && !t.away && truncation != "disabled" {
 		t.away = true
 		page, err = read()
+	}
+	if err == nil && page.Next != "" && t.exists && !t.view.stored && !t.view.hasPins && (tokens > 0 || t.view.fitted) {
+		if err = e.addPins(ctx, t); err == nil && t.view.hasPins {
+			q.Unsaved.Messages = t.view.unsaved
+			page, err = read()
+		}
 	}
 	switch {
 	case err != nil:
@@ -125,7 +133,7 @@ func (e *Endpoint) history(ctx context.Context, t *turn, room *session.Allowance
 	default:
 		t.view.needed = instructions + page.Needed
 	}
-	hasGap := page.Next != "" || t.away
+	hasGap := page.Next != "" || t.away || len(t.view.without) > 0
 	if hasGap {
 		page.Wire = withGapNote(page.Wire)
 	}

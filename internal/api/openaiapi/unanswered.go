@@ -8,6 +8,7 @@ import (
 	"errors"
 	"log/slog"
 	"maps"
+	"math"
 	"net/http"
 	"slices"
 
@@ -35,6 +36,9 @@ type backlog struct {
 	inView    map[string]bool // those that the model gets, unless fitting leaves them out
 	keptIDs   []string        // of the last history that was read; see [session.ModelPage]
 	failed    bool            // no model has answered the turn
+
+	captions map[string][]string // by question that has a picture or file: its texts
+	noted    []string            // the texts of the messages in which the model has got a note for a picture or file
 }
 
 // remaining returns the questions that still wait behind a record.
@@ -48,7 +52,32 @@ func (b *backlog) remaining(rec *record) []string {
 
 // dealsWith reports whether the turn's answer ends the wait of a question.
 func (b *backlog) dealsWith(id string) bool {
-	return b.covered[id] || b.inView[id] && (b.keptIDs == nil || slices.Contains(b.keptIDs, id))
+	return b.covered[id] || b.inView[id] && (b.keptIDs == nil || slices.Contains(b.keptIDs, id)) && !b.lostFile(id)
+}
+
+// leaveOutUnanswered takes the earlier questions that no response has as its input out of a turn's view. A server may refuse such
+// a question, and would then refuse every later turn. That also holds after staff have replied. A pinned question stays.
+func (e *Endpoint) leaveOutUnanswered(ctx context.Context, t *turn) error {
+	if !t.exists || isChain(t.at.session) || !t.view.stored && t.rec.Apart == nil {
+		return nil
+	}
+	answered := map[string]bool{}
+	for msg, err := range e.backwards(service.WithAsStored(ctx), t.cmd.Space, t.cmd.Session, math.MaxInt, &session.Allowance{Bytes: runBytes}) {
+		if err != nil {
+			return err
+		}
+		if rec, _ := recordOf(msg); closing.Is(msg.ID) && rec.answered() {
+			for _, id := range rec.Input {
+				answered[id] = true
+			}
+		}
+		stays := answered[msg.ID] || slices.Contains(t.rec.Input, msg.ID) || modelapi.Pinned(msg.Metadata)
+		if session.IsUnanswered(msg.ID) && msg.Role == modelapi.User && !msg.Redacted && !stays {
+			t.view.without = append(t.view.without, msg.ID)
+			delete(t.backlog.inView, msg.ID)
+		}
+	}
+	return nil
 }
 
 // keepQuestion stores the input of a turn that the models have failed with an error, and returns the error for the client.
@@ -126,7 +155,7 @@ func (e *Endpoint) readBacklog(ctx context.Context, t *turn, doc *session.Docume
 	}
 	first := b.covered == nil
 	if first {
-		b.covered, b.inView = map[string]bool{}, map[string]bool{}
+		b.covered, b.inView, b.captions = map[string]bool{}, map[string]bool{}, map[string][]string{}
 	}
 	b.version, b.listed = doc.Version, waiting.Failed.In(doc.Labels)
 	b.hasRoom = len(session.WithoutFallback(doc.Labels)) < session.MaxLabels
@@ -144,6 +173,7 @@ func (e *Endpoint) readBacklog(ctx context.Context, t *turn, doc *session.Docume
 			b.covered[msg.ID] = true
 		} else if getsSession || t.view.resends(msg) {
 			b.inView[msg.ID] = true
+			b.readCaptions(msg)
 		}
 	}
 	if first && len(u.all) > 0 {
@@ -281,7 +311,7 @@ func (v *view) resends(msg *session.Message) bool {
 
 // saysSame compares a draft with a message as it is stored, including pictures and files.
 func saysSame(d *session.Draft, msg *session.Message) bool {
-	return d.Role == msg.Role && !msg.Redacted && msg.EditedAt == nil &&
+	return d.Role == msg.Role && !msg.Redacted &&
 		sameValue(d.Content, large.Fingerprinted(msg.Content)) && sameValue(d.More, large.Fingerprinted(msg.More))
 }
 
