@@ -267,7 +267,10 @@ export class CausewaySaver extends BaseCheckpointSaver {
    */
   async #attend(link, question, atBreakpoint) {
     await link.refresh();
-    if (link.thread.heads("").some((head) => link.thread.archive.interrupts(head).length)) await this.#recorder(link).ask(true).catch(unlisted(link));
+    if (link.thread.heads("").some((head) => link.thread.archive.interrupts(head).length)) {
+      await this.#recorder(link).ask(true).catch(unlisted(link));
+      if (await this.#recorder(link).isDropped()) return { waits: false, read: false };
+    }
     const waits = await this.#relabel(link, atBreakpoint);
     if (waits && this.#rules.keepApprovals && link.thread.labelled) await link.defer(question);
     return { waits, read: await link.reading(() => wasRead(this.#reader(link), question)) };

@@ -56,7 +56,7 @@ async function paused(t, form, { question = "4750 mg, please.", count = 1, ...op
   const chats = Array.from({ length: count }, (_, i) => ({ session: clientOf(edges[0]).session(`${label}-${i}`), ordered: [] }));
   const graphAt = (edge) => /** @type {any} */ (build(form, Object.fromEntries(chats.map(({ session, ordered }) => [session.id, ordered])), { edge, ...options }));
   function agent(edge = 0) {
-    const stop = new AbortController(), settings = { label: `test=${label}`, signal: stop.signal, grace: 1, onError: (error) => errors.push(error) };
+    const stop = new AbortController(), settings = { name: `agent-${edge}`, label: `test=${label}`, signal: stop.signal, grace: 1, onError: (error) => errors.push(error) };
     const serving = serve(clientOf(edges[edge]), graphHandler(graphAt(edge)), settings);
     const end = () => { stop.abort(); return serving; };
     t.after(end);
@@ -172,5 +172,14 @@ test("a program cannot resume against a refusal", async (t) => {
   const { session, ordered, graphAt } = await paused(t, "tool");
   await session.decide("call_0", "refuse");
   await assert.rejects(graphAt(0).invoke(new Command({ resume: "approve" }), { configurable: { thread_id: session.id } }), StaleResume);
+  assert.deepEqual(ordered, []);
+});
+
+test("an approval that staff have dropped holds up no question", async (t) => {
+  const { session, ordered, agent, untilAll } = await paused(t, "tool");
+  await session.closeApproval("call_0", "dropped");
+  await session.append({ id: "later", role: "user", content: "Hello?" });
+  agent();
+  await untilAll(async () => await lastText(session) === "Said: Hello?");
   assert.deepEqual(ordered, []);
 });

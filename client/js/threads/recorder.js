@@ -23,6 +23,17 @@ export class Recorder {
 
   async openApprovals() { return this.#link.thread.labelled && await approvalsOf(await this.#link.opened(), true) || []; }
 
+  /** @param {Approval[]} approvals */
+  async #pending(approvals) {
+    return (await this.#link.reading(() => Promise.all(paused(this.#reader).map((entry) => requestsOf(this.#reader, entry, approvals))))).flat();
+  }
+
+  /** Whether nobody can decide the thread's interrupts, because a redaction or staff closed their approvals. */
+  async isDropped() {
+    const known = await approvalsOf(await this.#link.opened()) ?? [], requests = await this.#pending(known), closed = known.filter(({ outcome }) => outcome);
+    return requests.length > 0 && requests.every(({ ask }) => closed.some(namedBy(ask)));
+  }
+
   /**
    * Records what the interrupts ask, and then closes what the run has left behind.
    * @param {boolean} withoutCall also record the questions that are about no tool call
@@ -30,8 +41,7 @@ export class Recorder {
   async ask(withoutCall) {
     const link = this.#link;
     if (!this.#rules.messages) return;
-    const read = async (approvals) => (await link.reading(() => Promise.all(paused(this.#reader).map((entry) => requestsOf(this.#reader, entry, approvals)))))
-      .flat().filter(({ tool }) => tool || withoutCall);
+    const read = async (approvals) => (await this.#pending(approvals)).filter(({ tool }) => tool || withoutCall);
     if (!link.thread.labelled && !(await read([])).length) return;
     const session = await link.opened(), known = await approvalsOf(session);
     if (!known) return;
