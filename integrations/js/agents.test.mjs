@@ -59,13 +59,14 @@ async function served(t, handler, ...questions) {
   for (const question of questions) await ask(question);
   const noted = (turn) => handler(turn).finally(() => turns.push(turn.question.id));
   const serving = serve(client, noted, { label: `test=${id}`, signal: stop.signal, onError: (error) => t.diagnostic(error.message) });
-  t.after(() => { stop.abort(); return serving; });
+  const end = () => { stop.abort(); return serving; };
+  t.after(end);
   const answer = async (question) => {
     const find = async () => (await stored(id)).find((one) => one.id === `answer-to-${question}`);
     await until(find);
     return (await find()).content;
   };
-  return { id, chat, ask, answer, turns };
+  return { id, chat, ask, answer, turns, end };
 }
 
 for (const [failures, want] of [[1, "re paid 5, receipt 1"], [9, "re This call has no res"]]) {
@@ -176,14 +177,14 @@ for (const [build, question, decision, want] of [
 }
 
 test("a lost label comes back, and a program's own input ends a kept approval", async (t) => {
-  const { id, chat: session, ask, turns } = await served(t, graphHandler(desk(keeper())), "order");
+  const { id, chat: session, ask, turns, end } = await served(t, graphHandler(desk(keeper())), "order");
   await until(() => turns.length);
   await session.setWaiting("approval", false);
   await until(async () => (await listed(id)).length);
   await ask("hello");
   await until(() => turns.includes("hello"));
-  await session.takeOver("Bea");
-  assert.deepEqual([texts(await desk(keeper()).invoke({ messages: [] }, thread(id))), await listed(id)], [["order", "hello", "re hello"], ["handoff"]]);
+  await end();
+  assert.deepEqual([texts(await desk(keeper()).invoke({ messages: [] }, thread(id))), await listed(id)], [["order", "hello", "re hello"], []]);
 });
 
 test("a cancelled approval leaves the list", async (t) => {
