@@ -53,6 +53,9 @@ func (ex *exporter) fetchChat(ctx context.Context, entry excerpt.Entry) (fetched
 		told, stored = excerpt.Within(&whole, told), excerpt.Within(&whole, stored)
 		d.Context, asked = whole.Session.Context, approvals.InCopy(whole.Changes)
 	}
+	if err := chatfile.ShowCallsAsRun(told, asked); err != nil {
+		return fetched{}, err
+	}
 	chat := chatfile.ChatOf(&d, told, stored)
 	if chat != nil {
 		chat.Approvals = asked

@@ -20,7 +20,7 @@ type Chat struct {
 	Messages []ChatMessage     `json:"messages"`
 	Tools    []json.RawMessage `json:"tools,omitempty"`
 
-	Approvals []approvals.Approval `json:"approvals,omitempty"` // Messages has the calls as they were proposed
+	Approvals []approvals.Approval `json:"approvals,omitempty"` // has the proposed arguments; Messages has those that ran
 }
 
 // ChatMessage is a message of chat completions.
