@@ -1,5 +1,6 @@
 // Answers the turns of serve with a compiled graph: see docs/develop/serving.md.
 
+import { mergeConfigs } from "@langchain/core/runnables";
 import { takenOver } from "./causeway.js";
 import { ATTEMPTS, CHECK_SPACE, RESUMES } from "./serve-conversation.js";
 import { TRIGGER } from "./threads/archive.js";
@@ -11,6 +12,17 @@ import { DECIDED, INPUT, TURN } from "./threads/run.js";
 export const INSIDE = Symbol("causeway saver");
 
 const NOT_SPEAKING = /(^|\.)(tools|before_model|before_agent|pre_model_hook)$/; // nodes that use models for other work
+
+/** LangChain leaves the model's name and fingerprint out of a streamed message. The node needs them for exports and for the review of an outage. */
+const KEEP_MODEL = {
+  awaitHandlers: true,
+  handleLLMEnd({ generations }) {
+    for (const { message, generationInfo } of generations.flat()) {
+      const { model_name, system_fingerprint } = generationInfo ?? {};
+      if (message) message.response_metadata = { ...(model_name && { model_name }), ...(system_fingerprint && { system_fingerprint }), ...message.response_metadata };
+    }
+  },
+};
 
 /** @type {typeof import("./langgraph.js").graphHandler} */
 export const graphHandler = (given, { context, config = {}, streams, resume } = {}) => {
@@ -29,7 +41,8 @@ export const graphHandler = (given, { context, config = {}, streams, resume } = 
   };
 
   async function run(turn, input, options) {
-    for await (const [message, about] of await given.stream(input, { ...config, ...options, context: context?.(turn), signal: turn.signal, streamMode: "messages" })) {
+    const { callbacks } = mergeConfigs({ callbacks: config.callbacks }, { callbacks: [KEEP_MODEL] });
+    for await (const [message, about] of await given.stream(input, { ...config, ...options, callbacks, context: context?.(turn), signal: turn.signal, streamMode: "messages" })) {
       const nested = about.langgraph_checkpoint_ns?.includes("|");
       if (message.type === "ai" && isChunk(message) && !nested && speaks(about.langgraph_node)) turn.write(message.text);
     }
