@@ -1,16 +1,18 @@
 """A shop assistant that answers at every site, also while the site is offline. README.md explains it.
 
-Run `make dev` in one terminal and `make assistant` in another.
+Run it with `make assistant`.
 """
 
 import argparse
 import asyncio
 import contextlib
 import logging
-import os
+import signal
+import socket
 import sys
 from dataclasses import dataclass
 from hashlib import sha256
+from typing import cast
 
 from causeway_sync import AsyncClient, AsyncTurn, CausewayError
 from causeway_sync.langgraph import CausewaySaver, CausewayStore, GraphHandler, ToolClaims
@@ -18,16 +20,18 @@ from langchain_core.messages import AIMessage, BaseMessage, SystemMessage, trim_
 from langchain_core.tools import tool
 from langchain_openai import ChatOpenAI
 from langgraph.config import get_store
-from langgraph.graph import START, MessagesState, StateGraph
+from langgraph.graph import END, START, MessagesState, StateGraph
 from langgraph.prebuilt import ToolNode, tools_condition
 from langgraph.runtime import Runtime, get_runtime
+from langgraph.types import interrupt
 from openai import OpenAIError
 from pydantic import SecretStr
 
+import cluster
 import web
 
 PROMPT = "You are the friendly assistant of a shop. Answer briefly."
-LIMITS = {"recursion_limit": 12}  # steps for one answer
+LIMITS = {"recursion_limit": 18}  # steps for one answer
 SHELVES = {"17": 3, "42": 8}
 
 
@@ -80,7 +84,20 @@ async def recall(words: str) -> str:
     return text if found["complete"] else f"{text}\nSome messages could not be searched."
 
 
-TOOLS = [find_parcel, remember, recall]
+@tool
+def refund(euros: int) -> str:
+    """Pay money back to the customer."""
+    return f"Refunded {euros} euros."  # call your payment system here
+
+
+TOOLS = [find_parcel, remember, recall, refund]
+
+
+def review(state: MessagesState) -> None:
+    """Pauses the run until staff have decided on each refund."""
+    for call in cast(AIMessage, state["messages"][-1]).tool_calls:
+        if call["name"] == "refund":
+            interrupt(call["args"])
 
 
 async def prompt(state: MessagesState, run: Run) -> list[BaseMessage]:
@@ -101,17 +118,21 @@ async def call_model(state: MessagesState, runtime: Runtime[Run]) -> MessagesSta
     return {"messages": [reply]}
 
 
-async def run_agent(site: str, node: str, model: ChatOpenAI) -> None:
+async def run_agent(site: str, node: str) -> None:
     """Answers questions through the node of one site, until it is cancelled."""
+    # The node asks the cloud's model, and the site's model during an outage. If it requires a token, that is the key.
+    model = ChatOpenAI(base_url=f"{node}/v1/spaces/default/openai", model="assistant", api_key=SecretStr("none"))
     async with AsyncClient(node) as client:
         saver = CausewaySaver(client, prefix="", keep_approvals=True)  # the thread is the browser's session
         store = CausewayStore(client, labels=lambda namespace: {"user": namespace[1]})  # for "Forget me"
 
         builder = StateGraph(MessagesState, context_schema=Run)
         builder.add_node("model", call_model)
-        builder.add_node("tools", ToolNode(TOOLS, awrap_tool_call=ToolClaims(saver, ["remember"]).awrap))
+        builder.add_node("review", review)
+        builder.add_node("tools", ToolNode(TOOLS, awrap_tool_call=ToolClaims(saver, ["remember", "refund"]).awrap))
         builder.add_edge(START, "model")
-        builder.add_conditional_edges("model", tools_condition)
+        builder.add_conditional_edges("model", tools_condition, {"tools": "review", END: END})
+        builder.add_edge("review", "tools")
         builder.add_edge("tools", "model")
         graph = builder.compile(checkpointer=saver, store=store)
 
@@ -120,33 +141,35 @@ async def run_agent(site: str, node: str, model: ChatOpenAI) -> None:
         await client.serve(handler, name=f"assistant-{site}", label="app=assistant")
 
 
-async def main() -> None:
-    parser = argparse.ArgumentParser(description="Run the assistant at each edge of causeway dev, and serve its page.")
-    parser.add_argument("--url", help="base URL of an OpenAI-compatible server; its key is read from OPENAI_API_KEY")
-    parser.add_argument("--model", help="name of the model at that server (default: a script, without a server)")
-    parser.add_argument("--dev", default="http://127.0.0.1:7000", help="control address of causeway dev")
-    parser.add_argument("--port", type=int, default=8000, help="port of the page, on loopback")
-    args = parser.parse_args()
-    if bool(args.url) != bool(args.model):
-        parser.error("--url and --model go together")
-
-    sites = await web.find_sites(args.dev)
-    listener, page = web.listen(args.port)
-    model = ChatOpenAI(
-        base_url=args.url or f"{page}/scripted",
-        model=args.model or "scripted",
-        api_key=SecretStr(os.environ.get("OPENAI_API_KEY") or "none"),
-        timeout=60,
-    )
+async def run_sites(dev: cluster.Cluster, listener: socket.socket, page: str) -> None:
     async with asyncio.TaskGroup() as tasks:
-        agents = [tasks.create_task(run_agent(site, node, model)) for site, node in sites.items()]
-        print(f"Model: {model.model_name}. Agents: {', '.join(sites)}. Open {page}", flush=True)
-        await web.serve(listener, args.dev, sites, model.model_name)
+        agents = [tasks.create_task(run_agent(site, node)) for site, node in dev.sites.items()]
+        print(f"Agents: {', '.join(dev.sites)}. Open {page}", flush=True)
+        await web.serve(listener, dev.control, dev.sites)
         for agent in agents:
             agent.cancel()
 
 
+def main() -> None:
+    parser = argparse.ArgumentParser(
+        description="Run two sites with an assistant at each, and serve the customer's page.",
+        epilog="Other flags go to causeway dev. Without its --model-url or --cloud-model-url, a script answers.",
+        allow_abbrev=False,
+    )
+    parser.add_argument("--causeway", default="causeway", help="path of the program causeway")
+    parser.add_argument("--port", type=int, default=8000, help="port of the page, on loopback")
+    args, flags = parser.parse_known_args()
+
+    listener, page = web.listen(args.port)
+    if not any("model-url" in flag for flag in flags):
+        flags += ["--cloud-model-url", f"{page}/scripted", "--cloud-model", "cloud"]
+        flags += ["--model-url", f"{page}/scripted", "--model", "site"]
+    with cluster.running(args.causeway, flags) as dev:
+        asyncio.run(run_sites(dev, listener, page))
+
+
 if __name__ == "__main__":
     logging.basicConfig()
+    signal.signal(signal.SIGTERM, signal.default_int_handler)  # so that the cluster ends too
     with contextlib.suppress(KeyboardInterrupt):
-        asyncio.run(main())
+        main()

@@ -3,6 +3,7 @@
 import asyncio
 import json
 import re
+from base64 import b64decode
 from collections.abc import AsyncIterator
 from typing import Any
 from uuid import uuid4
@@ -16,14 +17,29 @@ HELP = """I am a script, not a language model. Try:
 - What do you know about me?
 - What did I say?
 - What did I say about nuts?
+- Refund 200 euros.
+- Which model are you?
 - Count to 200."""
 
 
-def decide(messages: list[dict[str, Any]]) -> str | dict[str, str]:
+def text_of(message: dict[str, Any]) -> str:
+    content = message["content"]
+    return content if isinstance(content, str) else " ".join(part.get("text", "(a photo)") for part in content)
+
+
+def is_photo(part: object) -> bool:
+    return isinstance(part, dict) and part["type"] == "image_url"
+
+
+def decide(model: str, messages: list[dict[str, Any]]) -> str | dict[str, str]:
     """The text of the answer, or the function to call."""
-    said = str(messages[-1]["content"])
+    said = text_of(messages[-1])
     if messages[-1]["role"] == "tool":
         return f"**{said}**"
+    if photo := next((part["image_url"] for part in messages[-1]["content"] if is_photo(part)), None):
+        return f"I got a photo of {len(b64decode(photo['url'].partition(',')[2]))} bytes."
+    if found := re.search(r"refund (\d+)", said, re.I):
+        return {"name": "refund", "arguments": json.dumps({"euros": int(found[1])})}
     if found := re.search(r"remember that (.+)", said, re.I):
         return {"name": "remember", "arguments": json.dumps({"fact": found[1]})}
     if found := re.search(r"say about (.+)", said, re.I):
@@ -32,11 +48,13 @@ def decide(messages: list[dict[str, Any]]) -> str | dict[str, str]:
         return {"name": "find_parcel", "arguments": json.dumps({"number": found[1]})}
     if found := re.search(r"count to (\d{1,4})", said, re.I):
         return " ".join(str(n + 1) for n in range(int(found[1])))
+    if "which model" in said.lower():
+        return f"I stand in for the {model}'s model."
     if "about me" in said.lower():
-        facts = re.findall(r"told you: (.+)", messages[0]["content"])
+        facts = re.findall(r"told you: (.+)", text_of(messages[0]))
         return "I know: " + " ".join(facts) if facts else "I know nothing about you."
     if "did i say" in said.lower():
-        return "You said: " + " / ".join(str(one["content"]) for one in messages[:-1] if one["role"] == "user")
+        return "You said: " + " / ".join(text_of(one) for one in messages[:-1] if one["role"] == "user")
     return HELP
 
 
@@ -56,4 +74,5 @@ async def events(reply: str | dict[str, str]) -> AsyncIterator[str]:
 
 
 async def complete(request: Request) -> StreamingResponse:
-    return StreamingResponse(events(decide((await request.json())["messages"])), media_type="text/event-stream")
+    body = await request.json()
+    return StreamingResponse(events(decide(body["model"], body["messages"])), media_type="text/event-stream")

@@ -17,16 +17,6 @@ import scripted
 LIBRARIES = ("causeway.js", "markdown.js", "markdown-it.js", "markdown.css")
 
 
-async def find_sites(dev: str) -> dict[str, str]:
-    """The URLs of the edges of causeway dev, by name."""
-    try:
-        async with httpx2.AsyncClient() as http:
-            reply = (await http.get(f"{dev}/chat/nodes.json")).raise_for_status()
-    except httpx2.HTTPError as error:
-        raise SystemExit(f"No cluster answers at {dev}. Run `make dev` first. ({error})") from error
-    return {node["name"]: node["api"] for node in reply.json()["nodes"] if node["role"] == "edge"}
-
-
 def listen(port: int) -> tuple[socket.socket, str]:
     """A listening socket and its URL."""
     try:
@@ -36,7 +26,7 @@ def listen(port: int) -> tuple[socket.socket, str]:
     return listener, f"http://127.0.0.1:{listener.getsockname()[1]}"
 
 
-async def serve(listener: socket.socket, dev: str, sites: dict[str, str], model: str) -> None:
+async def serve(listener: socket.socket, dev: str, sites: dict[str, str]) -> None:
     """Serves until the process is told to stop."""
     http = httpx2.AsyncClient()
 
@@ -49,7 +39,8 @@ async def serve(listener: socket.socket, dev: str, sites: dict[str, str], model:
 
     app = Starlette()
     app.add_middleware(TrustedHostMiddleware, allowed_hosts=["127.0.0.1", "localhost"])
-    app.add_route("/config.json", lambda _: JSONResponse({"sites": sites, "model": model}))
+    app.add_route("/config.json", lambda _: JSONResponse({"sites": sites}))
+    app.add_route("/scripted/models", lambda _: JSONResponse({"data": []}))  # the nodes check that the server is up
     app.add_route("/scripted/chat/completions", scripted.complete, ["POST"])
     for site in sites:
         forward("PUT", f"/links/{site}", dev)  # the switch that cuts a site off

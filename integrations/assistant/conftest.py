@@ -1,4 +1,4 @@
-"""Starts what a user starts: causeway dev, the assistant and a browser."""
+"""Starts what a user starts: causeway dev for the quickstart, the assistant and a browser."""
 
 import os
 import shutil
@@ -8,6 +8,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
+import httpx2
 import pytest
 from playwright.sync_api import Browser, BrowserContext, expect, sync_playwright
 
@@ -27,7 +28,7 @@ def running(ready: str, *command: str | Path) -> Iterator[str]:
             assert line, f"{command} ended before it was ready"
             yield line
         finally:
-            process.kill()
+            process.terminate()
 
 
 @pytest.fixture(scope="session")
@@ -39,10 +40,16 @@ def base(tmp_path_factory: pytest.TempPathFactory) -> Iterator[int]:
 
 
 @pytest.fixture(scope="session")
-def assistant(base: int) -> Iterator[str]:
+def assistant() -> Iterator[str]:
     """The URL of the page."""
-    with running("Open ", *ASSISTANT, "--dev", f"http://127.0.0.1:{base}", "--port", "0") as line:
+    with running("Open ", *ASSISTANT, "--causeway", os.environ["CAUSEWAY_BINARY"], "--port", "0") as line:
         yield line.split()[-1]
+
+
+@pytest.fixture(scope="session")
+def edge(assistant: str) -> str:
+    """The URL of the assistant's first edge."""
+    return str(httpx2.get(f"{assistant}/config.json", timeout=PATIENCE / 1000).json()["sites"]["edge-1"])
 
 
 @pytest.fixture(scope="session")

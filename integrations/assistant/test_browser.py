@@ -3,10 +3,11 @@
 import re
 import subprocess
 import sys
+from urllib.parse import parse_qs, urlsplit
 
 from playwright.sync_api import BrowserContext, Page, expect
 
-from conftest import ENV
+from conftest import ENV, ROOT
 
 ANSWERS = ".assistant[aria-busy=false] .text"
 DRAFT = ".assistant[aria-busy=true] .text"
@@ -76,6 +77,38 @@ def test_cut_memory_and_erasure(context: BrowserContext) -> None:
     ask(two, "What do you know about me?", "I know nothing about you.")
 
 
+def test_fallback_photo_and_approval(context: BrowserContext, edge: str) -> None:
+    one, two = both_sites(context, "zoe")
+    ask(two, "Which model are you?", "I stand in for the cloud's model.")
+    expect(one.locator(ANSWERS)).to_have_count(1)
+    click(one, "Cut the link")
+    expect(one.locator("#state")).to_contain_text("offline")
+    ask(one, "Which model are you?", "I stand in for the site's model.")
+
+    photo = ROOT / "docs/images/assistant-cut.png"
+    one.get_by_label("Photo").set_input_files(photo)
+    ask(one, "My kettle leaks.", f"I got a photo of {photo.stat().st_size} bytes.")
+
+    say(one, "Refund 200 euros.")
+    expect(one.get_by_label("refund in euros")).to_have_value("200")
+    one.get_by_label("refund in euros").fill("20")
+    click(one, "Approve")
+    expect(one.locator(ANSWERS).last).to_contain_text("Refunded 20 euros.")
+
+    click(one, "Restore the link")
+    expect(two.get_by_role("img", name=photo.name)).not_to_have_js_property("width", 0)
+    expect(two.locator(ANSWERS).last).to_contain_text("Refunded 20 euros.")
+    say(two, "Refund 300 euros.")
+    expect(two.get_by_label("refund in euros")).to_have_value("300")
+    click(two, "Refuse")
+    expect(one.locator(ANSWERS).last).to_contain_text("refused")
+
+    chat = parse_qs(urlsplit(one.url).query)["chat"][0]
+    approvals = one.request.get(f"{edge}/v1/spaces/default/sessions/{chat}/approvals").json()["approvals"]
+    record = [(each["arguments"], each["decision"]["by"], each["decision"]["verdict"]) for each in approvals]
+    assert record == [({"euros": 200}, "manager", "change"), ({"euros": 300}, "manager", "refuse")]
+
+
 def test_reload_and_takeover(context: BrowserContext) -> None:
     one, two = both_sites(context, "bob")
     say(one, "Count to 9999.")  # takes minutes: the takeover ends it
@@ -106,11 +139,11 @@ def test_reload_and_takeover(context: BrowserContext) -> None:
     expect(two.locator("article")).to_have_count(7)  # four questions and three answers
 
 
-def test_an_unanswered_question_is_tried_again(context: BrowserContext, base: int) -> None:
+def test_an_unanswered_question_is_tried_again(context: BrowserContext, edge: str) -> None:
     page = context.new_page()
     page.goto("/?user=kai&chat=kai-1")
     ask(page, "Where is parcel 17?", "Parcel 17")
-    session = f"http://127.0.0.1:{base + 101}/v1/spaces/default/sessions/kai-1"
+    session = f"{edge}/v1/spaces/default/sessions/kai-1"
     desk = opened_by(page, "Staff view")
     click(desk, "Take over")
     expect(page.locator("#notice")).to_contain_text("taken over")
@@ -160,9 +193,9 @@ def test_recall_finds_only_the_customers_own_words(context: BrowserContext) -> N
     ask(page, "What did I say about kettle?", "Nothing was found.")
 
 
-def test_the_prompt_has_the_newest_memories(context: BrowserContext, base: int) -> None:
+def test_the_prompt_has_the_newest_memories(context: BrowserContext, edge: str) -> None:
     program = f"""from causeway_sync import Client, langgraph
-store = langgraph.CausewayStore(Client("http://127.0.0.1:{base + 101}"))
+store = langgraph.CausewayStore(Client("{edge}"))
 for n in range(21):
     store.put(("memories", "mia"), str(n), dict(text=str(n)))"""
     subprocess.run([sys.executable, "-c", program], env=ENV, check=True)

@@ -3,7 +3,8 @@ import { Client, Unavailable, missedTakeover, takenOver, unanswered } from "./ca
 import { markdown } from "./markdown.js";
 
 const $ = (id) => document.getElementById(id);
-const { sites, model } = await (await fetch("config.json")).json();
+const [input, photo, euros] = /** @type {HTMLInputElement[]} */ (["text", "photo", "euros"].map($));
+const { sites } = await (await fetch("config.json")).json();
 const names = Object.keys(sites), query = new URLSearchParams(location.search);
 const at = names.includes(query.get("at")) ? query.get("at") : names[0];
 const user = query.get("user") || "customer-1"; // a real application takes this id from its login
@@ -14,14 +15,17 @@ history.replaceState(null, "", address());
 const client = new Client({ nodes: sites[at], actor: user });
 const session = client.session(chat, { open: { labels: { app: "assistant", user } } });
 const drafts = new Map(); // the text so far of each answer that is being written
-let messages = [], about, cut = false, erased = false, reads = 0;
+let messages = [], about, approval, cut = false, erased = false, reads = 0;
 
 /** Reads the conversation again. After a cut, new messages may belong between the old ones. */
 async function read() {
   const mine = ++reads;
-  const [page, doc] = await Promise.all([session.messages({ tail: true, limit: 200 }), session.document({ missing: "mark" })]);
+  const [page, doc, open] = await Promise.all([
+    session.messages({ tail: true, limit: 200 }), session.document({ missing: "mark" }), session.approvals({ open: true })]);
   if (mine !== reads) return;
-  [messages, about] = [page.messages, doc];
+  const next = open.find(({ status }) => status === "waiting");
+  if (next && next.call !== approval?.call) euros.value = next.arguments.euros;
+  [messages, about, approval] = [page.messages, doc, next];
   draw();
 }
 
@@ -69,12 +73,22 @@ function noteOf(message) {
   return cut && message.durability === "local" ? "saved here, not synced yet" : "";
 }
 
+function picture({ file_id, filename }) {
+  const canvas = Object.assign(document.createElement("canvas"), { role: "img", ariaLabel: filename, width: 0, height: 0 });
+  session.file(file_id).then((blob) => createImageBitmap(blob)).then((image) => {
+    [canvas.width, canvas.height] = [image.width, image.height];
+    canvas.getContext("2d").drawImage(image, 0, 0);
+  }).catch(fail);
+  return canvas;
+}
+
 function bubble({ role, content, origin, actor, metadata }, note) {
-  const text = typeof content === "string" ? content : JSON.stringify(content);
+  const parts = Array.isArray(content) ? content : [{ text: String(content) }];
+  const text = parts.map((part) => part.text ?? "").join(""), pictures = parts.flatMap(({ file }) => file ? [picture(file)] : []);
   const who = metadata?.human ? `${actor || "a person"} (staff)` : role === "user" ? "you" : role;
   return make("article", { className: role, ariaBusy: String(!origin) },
     make("small", {}, origin ? `${who} at ${origin.split("~")[0]}` : who),
-    role === "assistant" ? make("div", { className: "text markdown" }, markdown(text)) : make("div", { className: "text" }, text),
+    role === "assistant" ? make("div", { className: "text markdown" }, markdown(text)) : make("div", { className: "text" }, text, ...pictures),
     make("small", { className: "note" }, note));
 }
 
@@ -113,25 +127,36 @@ function draw() {
   $("site").className = cut || !client.connected ? "cut" : "";
   $("link").hidden = !client.connected;
   $("form").hidden = erased;
+  $("approval").hidden = erased || !approval;
 }
 
 const refused = (error) => show("error", `That did not work: ${error.message}`);
 
-const input = /** @type {HTMLInputElement} */ ($("text"));
-
-function send(content) {
+async function send(text, file = undefined) {
   show("error", "");
-  session.append({ role: "user", content }).catch((error) => {
-    input.value ||= content;
+  try {
+    const content = file ? [{ type: "text", text }, await session.putFile(file, { name: file.name })] : text;
+    await session.append({ role: "user", content });
+  } catch (error) {
+    input.value ||= text;
     refused(error);
-  });
+  }
 }
 
 $("form").onsubmit = (event) => {
   event.preventDefault();
-  send(input.value);
-  input.value = "";
+  send(input.value, photo.files?.[0]);
+  input.value = photo.value = "";
 };
+
+// In a real application these buttons are on a page for staff, because a customer's token cannot decide.
+const desk = new Client({ nodes: sites[at], actor: "manager" }).session(chat);
+$("approval").onsubmit = (event) => {
+  event.preventDefault();
+  const isChanged = euros.valueAsNumber !== approval.arguments.euros;
+  desk.decide(approval.call, isChanged ? "change" : "approve", isChanged ? { arguments: { euros: euros.valueAsNumber } } : {}).catch(refused);
+};
+$("refuse").onclick = () => desk.decide(approval.call, "refuse").catch(refused);
 for (const button of $("suggestions").querySelectorAll("button")) {
   button.onclick = () => {
     send(button.textContent);
@@ -148,7 +173,6 @@ $("other").onclick = () => open(address({ at: names[(names.indexOf(at) + 1) % na
 $("new").onclick = () => location.assign(address({ chat: "" }));
 $("staff").onclick = () => open(`${sites[at]}/console/#session/default/${encodeURIComponent(chat)}`);
 
-show("model", `model: ${model}`);
 client.addEventListener("change", draw);
 subscribe().catch(fail);
 watchLink();
