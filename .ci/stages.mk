@@ -86,9 +86,9 @@ integrations: build integrations/js/node_modules integrations/python/.venv integ
 	@$(RUNNER) -integrations $(PACKAGES)
 	cd integrations/dapr && GOTOOLCHAIN=go1.27.3 $(GO) test -count=1 ./...
 
-# frameworks-test: agent frameworks against the OpenAI endpoint, at two sites (needs Python 3.11 and npm).
-frameworks-test: build integrations/openai/.venv integrations/openai/node_modules
-	@CAUSEWAY_INTEGRATIONS=1 $(RUNNER) -run 'TestClientsAsDocumented|TestFrameworks' ./integrations/openai
+# frameworks-test: agent frameworks and their adapters against the OpenAI endpoint, at two sites (needs Python 3.11 and npm).
+frameworks-test: build integrations/openai/.venv integrations/openai/node_modules integrations/python/.venv integrations/js/node_modules
+	@CAUSEWAY_INTEGRATIONS=1 $(RUNNER) -run 'TestClientsAsDocumented|TestFrameworks|TestStory' ./integrations/openai
 
 # langgraph-tests: LangGraph's own tests, with causeway as their checkpointer and store.
 langgraph-tests: integrations/langgraph/.venv integrations/langgraph/.sources

@@ -124,6 +124,7 @@ func startDriver(t *testing.T, node, token, interpreter, file string) driver {
 	read(t, file) // tells go test what the result depends on
 	cmd := exec.CommandContext(t.Context(), interpreter, file)
 	cmd.Env = append(os.Environ(), "OPENAI_BASE_URL="+node+base, "OPENAI_API_KEY="+token, "LOGURU_LEVEL=WARNING", "DSPY_CACHEDIR="+t.TempDir(),
+		"PYTHONPATH=../../client/python/src",
 		"OPENAI_AGENTS_DISABLE_TRACING=1", "LANGSMITH_TRACING=false", "LITELLM_LOCAL_MODEL_COST_MAP=True", // no calls to other hosts
 		"OTEL_SDK_DISABLED=true", "HF_HUB_OFFLINE=1", "ORT_DISABLE_TELEMETRY=1", "AGENT_FRAMEWORK_USER_AGENT_DISABLED=true")
 	cmd.Stderr = t.Output()

@@ -24,7 +24,7 @@ PAGES = [
 
 
 def run(*args: str, cwd: Path) -> subprocess.CompletedProcess[str]:
-    env = {**os.environ, "PYTHONPATH": str(PACKAGE / "src")}
+    env = {**os.environ, "PYTHONPATH": str(PACKAGE / "src"), "OPENAI_AGENTS_DISABLE_TRACING": "1"}
     return subprocess.run([sys.executable, *args], cwd=cwd, env=env, capture_output=True, text=True, timeout=600)
 
 

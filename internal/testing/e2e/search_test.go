@@ -7,69 +7,32 @@ import (
 	"crypto/hkdf"
 	"crypto/sha256"
 	"errors"
-	"io"
-	"io/fs"
 	"maps"
-	"os"
 	"path/filepath"
 	"testing"
 
-	"golang.org/x/sys/unix"
-
 	"github.com/causeway-sync/causeway/internal/store/disk"
 	"github.com/causeway-sync/causeway/internal/store/keyring"
+	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 	"github.com/causeway-sync/causeway/internal/testing/streamtest"
 )
 
 // readable returns what somebody who has a node's disk can read there, by path. key is the node's key, or "".
 func readable(t *testing.T, data, key string) map[string][]byte {
 	t.Helper()
-	contents := map[string][]byte{}
-	err := filepath.WalkDir(data, func(path string, e fs.DirEntry, err error) error {
-		if err == nil && e.Type().IsRegular() {
-			contents[path], err = withoutZeros(path)
-		}
-		if errors.Is(err, fs.ErrNotExist) { // the node has just removed it
-			return nil
-		}
-		return err
-	})
+	contents := e2etest.ReadFiles(t, data)
 	var ring *keyring.Ring
-	if err == nil && key != "" {
+	if key != "" {
+		var err error
 		ring, err = keyring.Parse([]byte(key))
-		err = errors.Join(err, decryptAll(contents, key))
-	}
-	if err != nil {
-		t.Fatal(err)
+		if err = errors.Join(err, decryptAll(contents, key)); err != nil {
+			t.Fatal(err)
+		}
 	}
 	if streams := filepath.Join(data, "streams"); disk.Exists(streams) {
 		maps.Copy(contents, streamtest.Contents(t, streams, ring))
 	}
 	return contents
-}
-
-// withoutZeros reads a file, and leaves out its holes and its pages of zeros.
-func withoutZeros(path string) (content []byte, err error) {
-	file, err := os.Open(path)
-	if err != nil {
-		return nil, err
-	}
-	defer file.Close()
-	page, zeros := make([]byte, 64<<10), make([]byte, 64<<10)
-	for at := int64(0); ; at += int64(len(page)) {
-		n := 0
-		if at, err = file.Seek(at, unix.SEEK_DATA); err == nil {
-			n, err = file.ReadAt(page, at)
-		}
-		if !bytes.Equal(page[:n], zeros[:n]) {
-			content = append(content, page[:n]...)
-		}
-		if err == io.EOF || errors.Is(err, unix.ENXIO) {
-			return content, nil
-		} else if err != nil {
-			return nil, err
-		}
-	}
 }
 
 // decryptAll appends to each file what stands behind anything that looks like a salt and a nonce. It follows the manual's

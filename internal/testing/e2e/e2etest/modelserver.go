@@ -66,9 +66,14 @@ func (s *ModelServer) WasAsked(model string) bool {
 	return asked
 }
 
-// Follow gives an edge this server with the model small under the name assistant, and has it follow [ModelRollout].
+// Follow is [ModelServer.Offer] for an edge that follows [ModelRollout].
 func (s *ModelServer) Follow(cfg *edge.Config) {
 	cfg.ModelSettings = "default"
+	s.Offer(cfg)
+}
+
+// Offer gives an edge this server with the model small under the name assistant.
+func (s *ModelServer) Offer(cfg *edge.Config) {
 	cfg.Models = modelserver.Config{"assistant": {{URL: s.URL, API: modelserver.Chat, Model: "small", Spaces: []string{"*"}}}}
 }
 

@@ -22,14 +22,14 @@ import (
 // everything, and is for what a test does in the part of another program.
 func ProgramWithToken(t *testing.T, page string, reads []string, name string, args ...string) {
 	t.Helper()
-	recommended := tokenOf(t, page)
+	recommended := TokenOfPage(t, page)
 	c := NewFounded(t, 0)
 	for _, site := range []string{"edge-1", "edge-2"} {
 		s := c.AddSiteWith(site, func(cfg *edge.Config) { cfg.Tokens.Require = "always" })
 		Call(t, http.MethodGet, s.URL+"/v1/spaces/default/sessions", nil, http.StatusUnauthorized, nil)
 	}
 	admin := Admin(t, c.CoreURL, c.CoreConfig.Data)
-	create := func(ask tokenAsk) (string, error) {
+	create := func(ask TokenRequest) (string, error) {
 		body, err := json.Marshal(ask)
 		if err != nil {
 			return "", err
@@ -38,7 +38,7 @@ func ProgramWithToken(t *testing.T, page string, reads []string, name string, ar
 		err = admin.Do(t.Context(), client.Call{Method: http.MethodPost, Path: "/v1/tokens", Body: body}, &made)
 		return made.Token, err
 	}
-	operator, err := create(tokenAsk{Subject: "operator", Scope: "erase:* status"})
+	operator, err := create(TokenRequest{Subject: "operator", Scope: "erase:* status"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -59,8 +59,8 @@ func ProgramWithToken(t *testing.T, page string, reads []string, name string, ar
 	runProgram(t, append(waysEnv(t, c, "Authorization", "Bearer "+operator), "CAUSEWAY_PAGE_TOKEN="+tokens.URL, "CAUSEWAY_OPERATOR_TOKEN="+operator), reads, name, args...)
 }
 
-// tokenAsk is the body of POST /v1/tokens.
-type tokenAsk struct {
+// TokenRequest is the body of POST /v1/tokens.
+type TokenRequest struct {
 	Subject string   `json:"subject"`
 	Scope   string   `json:"scope"`
 	Say     []string `json:"say,omitempty"`
@@ -69,8 +69,8 @@ type tokenAsk struct {
 
 var tokenCommand = regexp.MustCompile("causeway token create ([^`\n]+)")
 
-// tokenOf reads the one command `causeway token create SUBJECT FLAGS` of a page.
-func tokenOf(t *testing.T, page string) tokenAsk {
+// TokenOfPage reads the one command `causeway token create SUBJECT FLAGS` of a page.
+func TokenOfPage(t *testing.T, page string) TokenRequest {
 	t.Helper()
 	text, err := os.ReadFile(page)
 	if err != nil {
@@ -87,5 +87,5 @@ func tokenOf(t *testing.T, page string) tokenAsk {
 		t.Fatalf("%s: cannot read %q: error %v, left over %q", page, found[0][0], err, fs.Args())
 	}
 	listed := func(text string) []string { return strings.Fields(strings.ReplaceAll(text, ",", " ")) }
-	return tokenAsk{Subject: words[0], Scope: strings.Join(listed(*scope), " "), Say: listed(*say), Actors: listed(*actors)}
+	return TokenRequest{Subject: words[0], Scope: strings.Join(listed(*scope), " "), Say: listed(*say), Actors: listed(*actors)}
 }

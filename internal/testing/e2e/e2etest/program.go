@@ -19,8 +19,8 @@ import (
 // program does. It finds the edges in CAUSEWAY_EDGES, and cuts ways by a PUT of
 // {"up": false} to CAUSEWAY_CONTROL: /links/edge-1 is the way from the edge to the
 // core, /doors/edge-1 that from clients to the edge. CAUSEWAY_REDIS has the addresses
-// where the edges serve clients of Redis. reads are the directories whose files the
-// program reads.
+// where the edges serve clients of Redis. Their model "assistant" is scripted. reads
+// are the directories whose files the program reads.
 func Program(t *testing.T, reads []string, name string, args ...string) {
 	t.Helper()
 	ProgramBeside(t, 2, reads, name, args...)
@@ -58,7 +58,7 @@ func runProgram(t *testing.T, env, reads []string, name string, args ...string) 
 // A door can also be named by its index, as in /doors/0.
 func ProgramEnv(t *testing.T, count int) []string {
 	t.Helper()
-	c, redis := NewRedis(t, count)
+	c, redis := NewRedis(t, count, NewModelServer(t).Offer)
 	return append(waysEnv(t, c), "CAUSEWAY_REDIS="+strings.Join(redis, " "))
 }
 

@@ -12,8 +12,8 @@ import (
 // redisDatabases is how many numbers SELECT takes, as in a Redis that nobody configured.
 const redisDatabases = 16
 
-// NewRedis is [NewCluster] of edges that serve clients of Redis, and their addresses for these.
-func NewRedis(t testing.TB, edges int) (*Cluster, []string) {
+// NewRedis is [NewCluster] of edges that serve clients of Redis, and their addresses for these. changes adjust each edge's settings.
+func NewRedis(t testing.TB, edges int, changes ...func(*edge.Config)) (*Cluster, []string) {
 	t.Helper()
 	c := NewCluster(t, 0)
 	var addresses []string
@@ -24,6 +24,9 @@ func NewRedis(t testing.TB, edges int) (*Cluster, []string) {
 			cfg.Redis.Listen = address
 			for n := 1; n < redisDatabases; n++ {
 				cfg.Redis.Spaces = append(cfg.Redis.Spaces, fmt.Sprintf("db-%d", n))
+			}
+			for _, change := range changes {
+				change(cfg)
 			}
 		})
 	}

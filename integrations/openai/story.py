@@ -1,0 +1,102 @@
+"""The Python programs of story_test.go, written as the guides recommend. Each line of the input is one step."""
+
+import asyncio
+import json
+import sys
+import traceback
+import uuid
+from dataclasses import dataclass
+from typing import Any
+
+from agents import Agent, OpenAIProvider, RunConfig, Runner, function_tool
+from causeway_sync import AsyncClient, Problem
+from causeway_sync.langgraph import CausewaySaver, GraphHandler
+from causeway_sync.openai_agents import CausewaySession
+from langchain.agents import create_agent
+from langchain.agents.middleware import HumanInTheLoopMiddleware
+from langchain_openai import ChatOpenAI
+from pydantic import SecretStr
+
+
+@dataclass
+class Program:
+    """One adapter's program at one site."""
+
+    client: AsyncClient
+    endpoint: str
+    token: str
+    person: str
+    doses: list[int]
+
+    def order(self, mg: int) -> str:
+        """Orders a dose."""
+        self.doses.append(mg)
+        return f"Ordered {mg} mg."
+
+
+class LangGraph(Program):
+    """serve answers the questions, and goes on after a decision."""
+
+    async def start(self) -> None:
+        model = ChatOpenAI(base_url=self.endpoint, api_key=SecretStr(self.token), model="assistant")
+        saver = CausewaySaver(self.client, prefix="", keep_approvals=True)
+        review = HumanInTheLoopMiddleware({"order": True})
+        graph = create_agent(model, [self.order], middleware=[review], checkpointer=saver)
+        self.serving = asyncio.create_task(self.client.serve(GraphHandler(graph), label="app=python"))
+
+    async def create(self) -> str:
+        session = self.client.session(uuid.uuid4().hex)
+        await session.open(labels={"app": "python", "user": self.person})
+        return session.id
+
+    async def ask(self, chat: str, text: str, picture: str) -> None:
+        parts = [{"type": "text", "text": text}, {"type": "image_url", "image_url": {"url": picture}}]
+        await self.client.session(chat).append({"role": "user", "content": parts if picture else text})
+
+
+class AgentsSDK(Program):
+    async def start(self) -> None:
+        self.agent = Agent(name="intake", model="assistant", tools=[function_tool(self.order, needs_approval=True)])
+        self.config = RunConfig(model_provider=OpenAIProvider(base_url=self.endpoint, api_key=self.token))
+
+    async def create(self) -> str:
+        return uuid.uuid4().hex
+
+    def session(self, chat: str) -> CausewaySession:
+        return CausewaySession(chat, self.client, labels={"user": self.person})
+
+    async def ask(self, chat: str, text: str, picture: str) -> None:
+        parts = [{"type": "input_text", "text": text}, {"type": "input_image", "image_url": picture, "detail": "auto"}]
+        await self.run(chat, [{"role": "user", "content": parts}] if picture else text)
+
+    async def answer(self, chat: str) -> None:
+        await self.run(chat, [])
+
+    async def run(self, chat: str, question: Any) -> None:
+        session = self.session(chat)
+        await session.pause(await Runner.run(self.agent, question, session=session, run_config=self.config))
+
+    async def resume(self, chat: str) -> None:
+        await self.session(chat).resume(self.agent, run_config=self.config)
+
+
+async def main() -> None:
+    programs: dict[tuple[str, str], Program] = {}
+    doses: dict[str, list[int]] = {}
+    while line := await asyncio.to_thread(sys.stdin.readline):
+        step = json.loads(line)
+        adapter, node, token = step["adapter"], step["node"], step["token"]
+        if (adapter, node) not in programs:
+            kind = {"langgraph": LangGraph, "openai-agents": AgentsSDK}[adapter]
+            endpoint, client = f"{node}/v1/spaces/default/openai", AsyncClient(node, token=token)
+            programs[adapter, node] = kind(client, endpoint, token, step["person"], doses.setdefault(adapter, []))
+        reply: dict[str, Any] = {"doses": doses[adapter]}
+        try:
+            if step["do"]:
+                reply["chat"] = await getattr(programs[adapter, node], step["do"])(*step["arguments"])
+        except Exception as error:
+            reply["error"] = error.code if isinstance(error, Problem) else traceback.format_exc()
+        print(json.dumps(reply), flush=True)
+
+
+asyncio.run(main())
