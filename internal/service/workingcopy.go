@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/auth/token"
+	"github.com/causeway-sync/causeway/internal/format/closing"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
@@ -30,12 +31,16 @@ const (
 
 	copyGrace        = 10 * time.Minute // by which a working copy outlasts its session's deadline, so that a running answer can end
 	comparedMessages = 256              // at the end of a chain and of a session, among which they must share a question
+	idDepth          = 8                // of objects and arrays, down to which an adapter stores the id of an item
 )
 
 var (
 	// An item id of the OpenAI endpoint ends with the name of its session. Both patterns match only whole JSON strings.
-	itemIDs      = regexp.MustCompile(`"(?:msg|rs|fc|item)_cw[a-z0-9]{16}_([\w-]+)"`)
+	itemIDs      = regexp.MustCompile(`^"(?:msg|rs|fc|item)_cw[a-z0-9]{16}_([\w-]+)"$`)
 	fingerprints = regexp.MustCompile(`"` + FallbackFingerprint + `([\w.-]{1,128})"`)
+
+	// dictated names the members whose values a model or a tool writes. A customer can have any id put there.
+	dictated = []string{"text", "refusal", "input", "rawInput", "inputSchemaInput", "args", "arguments", "output", "artifact", "data"}
 )
 
 // sources says where the answers in a write come from.
@@ -48,21 +53,32 @@ type sources struct {
 
 func (s *sources) read(id string, content, metadata []byte) {
 	if strings.Contains(id, "_cw") {
-		s.readChains([]byte(`"` + id + `"`))
+		s.readChains([]byte(`"`+id+`"`), idDepth)
 	}
-	s.readChains(content)
-	s.readChains(metadata)
+	if !bytes.HasPrefix(content, []byte(`"`)) {
+		s.readChains(content, idDepth)
+	}
+	s.readChains(metadata, idDepth)
 	s.referred = s.referred || len(s.chains) > 0 && bytes.Contains(content, []byte(`"itemId"`))
 	if match := fingerprints.FindSubmatch(metadata); match != nil {
 		s.fallbacks = append(s.fallbacks, string(match[1]))
 	}
 }
 
-func (s *sources) readChains(text []byte) {
-	if !bytes.Contains(text, []byte("_cw")) {
+func (s *sources) readChains(value []byte, depth int) {
+	if depth < 0 || !bytes.Contains(value, []byte("_cw")) {
 		return
 	}
-	for _, match := range itemIDs.FindAllSubmatch(text, -1) {
+	for name, member := range modelapi.Members(value) {
+		if !slices.Contains(dictated, name) {
+			s.readChains(member, depth-1)
+		}
+	}
+	elements, _ := modelapi.Elements(value)
+	for _, element := range elements {
+		s.readChains(element, depth-1)
+	}
+	if match := itemIDs.FindSubmatch(value); match != nil {
 		name, err := base64.RawURLEncoding.DecodeString(string(match[1]))
 		chain := string(name)
 		if err == nil && session.ValidName(chain) && session.IsChain(chain) && !slices.Contains(s.chains, chain) {
@@ -147,9 +163,17 @@ func (g *Guard) adopt(ctx context.Context, cmd *session.Command, original *sessi
 		return err
 	}
 	if !session.HasLabel(chain.Labels, copyLabelOf(original.ID)) {
-		shared, err := g.shareQuestion(ctx, cmd.Space, id, original.ID)
-		if err != nil || !shared {
+		some, all, err := g.shareTurns(ctx, cmd.Space, id, original.ID)
+		if err != nil || !some {
 			return err
+		}
+		if chain.Labels[session.MatchedLabel] != "" { // equal words have linked the chain to another person's session
+			if err := g.unlink(ctx, cmd, &chain); err != nil {
+				return err
+			}
+		}
+		if !all {
+			return g.namePerson(ctx, cmd, original, &chain)
 		}
 	}
 	fallback := session.WithoutKeys(chain.Labels, session.SortedKeys(session.WithoutFallback(chain.Labels)))
@@ -161,6 +185,16 @@ func (g *Guard) adopt(ctx context.Context, cmd *session.Command, original *sessi
 		obsolete = append(obsolete, session.MatchedLabel)
 	}
 	return g.align(ctx, cmd, original, &chain, obsolete, referred)
+}
+
+// namePerson gives a chain without a person the person of a session that has only some of the chain's turns. Such a chain is the
+// only record of the other turns, so it is no working copy.
+func (g *Guard) namePerson(ctx context.Context, cmd *session.Command, original, chain *session.Document) error {
+	user := original.Labels[session.UserLabel]
+	if user == "" || session.IsShared(original.Labels) || len(session.NamesIn(chain.Labels)) > 0 {
+		return nil
+	}
+	return g.writeBeside(ctx, cmd, chain.ID, session.PatchLabels{Set: map[string]string{session.UserLabel: user}})
 }
 
 // openCopy opens a chain that another node has written and this node lacks. The sync merges both, even after an erasure. Of two
@@ -198,21 +232,43 @@ func (g *Guard) markFallback(ctx context.Context, cmd *session.Command, original
 	return g.writeBeside(ctx, cmd, original.ID, session.PatchLabels{Set: labels})
 }
 
-// shareQuestion reports whether a question of a session is part of a question of a chain. An answer alone says nothing about
-// the person: it may be a greeting that every conversation gets. A question without words is part of any other.
-func (g *Guard) shareQuestion(ctx context.Context, space, chain, original string) (bool, error) {
-	asked, err := g.latestQuestions(ctx, space, chain)
-	if err != nil {
-		return false, err
-	}
-	stored, err := g.latestQuestions(ctx, space, original)
-	return slices.ContainsFunc(stored, func(words string) bool {
-		return slices.ContainsFunc(asked, func(question string) bool { return strings.Contains(question, words) })
-	}), err
+// question is a message of the user.
+type question struct {
+	words string // without white space
+	media bool   // it has a part without words
 }
 
-// latestQuestions returns the words of the user's messages at the end of a session, without white space.
-func (g *Guard) latestQuestions(ctx context.Context, space, id string) (questions []string, _ error) {
+// isPartOf reports whether a program may have sent q to the model as asked, with words of its own around q.
+func (q question) isPartOf(asked question) bool {
+	if q.words == "" {
+		return asked.words == "" || asked.media
+	}
+	return strings.Contains(asked.words, q.words)
+}
+
+// shareTurns reports whether some turns of a chain, and whether all of them, have a question of a session. An answer alone says
+// nothing about the person: it may be a greeting that every conversation gets.
+func (g *Guard) shareTurns(ctx context.Context, space, chain, original string) (some, all bool, _ error) {
+	turns, err := g.latestTurns(ctx, space, chain)
+	if err != nil {
+		return false, false, err
+	}
+	stored, err := g.latestTurns(ctx, space, original)
+	questions := slices.Concat(stored...)
+	isStored := func(asked question) bool {
+		return slices.ContainsFunc(questions, func(q question) bool { return q.isPartOf(asked) })
+	}
+	shared := 0
+	for _, turn := range turns {
+		if slices.ContainsFunc(turn, isStored) {
+			shared++
+		}
+	}
+	return shared > 0, shared == len(turns), err
+}
+
+// latestTurns returns the questions at the end of a session. Those of one request to the endpoint are one turn.
+func (g *Guard) latestTurns(ctx context.Context, space, id string) (turns [][]question, _ error) {
 	q := session.Query{Tail: true, Tree: true, Limit: comparedMessages, Fingerprints: true, Allowance: &session.Allowance{Bytes: session.MaxBatchBytes}}
 	ctx = WithAsStored(WithMarks(ctx, 0))
 	msgs, _, err := g.node.Messages(ctx, space, id, q)
@@ -222,16 +278,24 @@ func (g *Guard) latestQuestions(ctx context.Context, space, id string) (question
 		}
 		msgs, _, err = g.node.Messages(ctx, space, id, q)
 	}
+	closed := true
 	for i := range msgs {
-		if msg := &msgs[i]; msg.Role == modelapi.User && !msg.Redacted {
-			var words []string
-			for _, part := range modelapi.Read(modelapi.Stored{Role: msg.Role, Content: msg.Content, More: msg.More}).Parts {
-				words = append(words, strings.Fields(part.Text)...)
-			}
-			questions = append(questions, strings.Join(words, ""))
+		msg := &msgs[i]
+		closed = closed || closing.Is(msg.ID)
+		if msg.Role != modelapi.User || msg.Redacted {
+			continue
 		}
+		var asked question
+		for _, part := range modelapi.Read(modelapi.Stored{Role: msg.Role, Content: msg.Content, More: msg.More}).Parts {
+			asked.words += strings.Join(strings.Fields(part.Text), "")
+			asked.media = asked.media || part.Text == ""
+		}
+		if closed {
+			turns, closed = append(turns, nil), false
+		}
+		turns[len(turns)-1] = append(turns[len(turns)-1], asked)
 	}
-	return questions, err
+	return turns, err
 }
 
 // alignCopies passes a change of a session's labels or deadline on to its working copies.
@@ -274,16 +338,32 @@ func (g *Guard) forEachCopy(ctx context.Context, cmd *session.Command, change fu
 	}
 }
 
-// ReleaseChain makes a working copy an ordinary chain without labels, if only the words of a question link it to its session.
+// ReleaseChain makes a working copy an ordinary chain, before the chain gets a turn that its session may never have.
 func (g *Guard) ReleaseChain(ctx context.Context, cmd *session.Command) error {
 	if err := Check(ctx, Reach{token.Write, cmd.Space, cmd.Session}); err != nil {
 		return err
 	}
 	chain, err := g.node.Session(WithBrief(ctx), cmd.Space, cmd.Session)
-	if err != nil || chain.Labels[session.MatchedLabel] == "" || !session.IsWorkingCopy(chain.ID, chain.Labels) {
+	if err != nil || !session.IsWorkingCopy(chain.ID, chain.Labels) {
 		return err
 	}
-	return g.writeBeside(ctx, cmd, chain.ID, session.PatchLabels{Remove: session.SortedKeys(session.WithoutFallback(chain.Labels))})
+	return g.unlink(ctx, cmd, &chain)
+}
+
+// unlink takes the link to its sessions from a working copy, and their deadline. If only the words of a question have made that
+// link, the other labels go too.
+func (g *Guard) unlink(ctx context.Context, cmd *session.Command, chain *session.Document) error {
+	if chain.ExpiresAt != nil {
+		if err := g.writeBeside(ctx, cmd, chain.ID, session.SetExpiry{Never: true, Lifts: true}); err != nil {
+			return err
+		}
+	}
+	keys := session.SortedKeys(session.WithoutFallback(chain.Labels))
+	if chain.Labels[session.MatchedLabel] == "" {
+		keys = slices.DeleteFunc(keys, func(key string) bool { return session.MainKey(key) != session.CopyLabel })
+	}
+	chain.Labels = session.WithoutKeys(chain.Labels, keys)
+	return g.writeBeside(ctx, cmd, chain.ID, session.PatchLabels{Remove: keys})
 }
 
 // current returns the session that has the name of a command's session. An earlier command of a batch may have renewed the name.

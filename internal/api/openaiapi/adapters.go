@@ -35,14 +35,12 @@ func (e *Endpoint) matchQuestion(c *Call, t *turn) error {
 	}
 	var asking []session.Document
 	for _, doc := range slices.DeleteFunc(recent, func(doc session.Document) bool { return isChain(doc.ID) || doc.MessageCount == 0 }) {
-		for last, err := range e.backwards(ctx, c.space(), doc.ID, 1, c.Allowance) {
-			if err != nil && !unavailable(err) {
-				return err
-			}
-			if err == nil && last.Role == modelapi.User && time.Since(last.At) < questionTime &&
-				slices.Equal(storedGists([]session.Message{*last}), t.lastQuestion) {
-				asking = append(asking, doc)
-			}
+		waits, err := e.waitsForAnswer(ctx, c, t, doc.ID)
+		if err != nil && !unavailable(err) {
+			return err
+		}
+		if waits {
+			asking = append(asking, doc)
 		}
 	}
 	if len(asking) == 1 {
@@ -52,9 +50,33 @@ func (e *Endpoint) matchQuestion(c *Call, t *turn) error {
 	return nil
 }
 
-// releaseChain undoes [Endpoint.matchQuestion] for the chain that a request continues by previous_response_id.
-func (e *Endpoint) releaseChain(c *Call) error {
-	if !isChain(c.Session) {
+// waitsForAnswer reports whether a session has just got the last question of a turn. Many chats have a "yes", so the session must
+// also have the question of the turn before, if the input has one.
+func (e *Endpoint) waitsForAnswer(ctx context.Context, c *Call, t *turn, id string) (waits bool, _ error) {
+	says := func(msg *session.Message, question []resent.Item) bool {
+		return msg.Role == modelapi.User && slices.Equal(storedGists([]session.Message{*msg}), question)
+	}
+	for last, err := range e.backwards(ctx, c.space(), id, 1, c.Allowance) {
+		if err != nil {
+			return false, err
+		}
+		waits = time.Since(last.At) < questionTime && says(last, t.lastQuestion)
+	}
+	if !waits || t.answeredQuestion == nil {
+		return waits, nil
+	}
+	for msg, err := range e.backwards(ctx, c.space(), id, latestMessages, c.Allowance) {
+		if err != nil || says(msg, t.answeredQuestion) {
+			return err == nil, err
+		}
+	}
+	return false, nil
+}
+
+// releaseChain ends the link of the chain that a turn continues by previous_response_id. Such a program may keep the turn nowhere
+// else. If it does write the answer into a session, that links the chain again.
+func (e *Endpoint) releaseChain(c *Call, t *turn) error {
+	if !t.store || !isChain(c.Session) {
 		return nil
 	}
 	cmd := c.command(c.Session, nil)
@@ -88,6 +110,14 @@ func lastQuestionOf(input []session.Draft) []resent.Item {
 		return nil
 	}
 	return gistsOf(input[at : at+1])
+}
+
+// answeredQuestionOf returns the question of the turn before the last question of an input, or nil.
+func answeredQuestionOf(input []session.Draft) []resent.Item {
+	for _, role := range []string{modelapi.User, modelapi.Assistant} {
+		input = input[:max(lastIndex(input, func(d session.Draft) bool { return d.Role == role }), 0)]
+	}
+	return lastQuestionOf(input)
 }
 
 // lostByChain reports whether the error of a read says that a chain has expired, or may say that it was cleared.

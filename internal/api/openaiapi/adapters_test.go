@@ -102,6 +102,66 @@ func TestStrangersChainIsNoWorkingCopy(t *testing.T) {
 	f.ask("hide me", object{"metadata": object{"chain.copy_of": "eve-2"}}, wide...).is(403)
 }
 
+func TestChainWithFurtherTurnsIsNoWorkingCopy(t *testing.T) {
+	for user, want := range map[string]string{"": `"labels":{"user":"ann"}`, "bob": `"labels":{"user":"bob"}`} {
+		t.Run("user="+user, func(t *testing.T) {
+			f := newFixture(t)
+			got := f.ask("hepatitis", object{"previous_response_id": f.ask("a parcel", object{"user": user}).id()})
+			item := got.find("id", "msg_")
+			f.visit("ticket", "ann")
+			photo := object{"role": "user", "content": []object{{"type": "input_image", "image_url": "https://example.com/a.png"}}}
+			f.save("ticket", []object{photo, says("user", "hepatitis"), uiAnswer(item)}, adapterToken...)
+			f.do("DELETE", "sessions/ticket", nil).is(200)
+			f.get("sessions").is(200, f.chainOf(item), want)
+			f.ask("three", object{"previous_response_id": got.id()}).is(200, "a parcel")
+		})
+	}
+}
+
+func TestPreviousResponseEndsAWorkingCopyUntilItsAnswerIsSaved(t *testing.T) {
+	f := newFixture(t)
+	response, item := f.savedTurn()
+	chain := "sessions/" + f.chainOf(item)
+	usual := f.get("sessions/"+f.chainOf(f.ask("a parcel", nil).find("id", "msg_"))).find("expires_at", "")
+	f.do("POST", "sessions/visit/expiry", object{"in": "1h"}).is(200)
+	got := f.ask("two", object{"previous_response_id": response})
+	f.get(chain).is(200, `"labels":{"user":"ann"}`, usual[:len("2006-01-02")])
+	f.save("visit", []object{says("user", "two"), uiAnswer(got.find("id", "msg_"))}, adapterToken...)
+	f.get(chain).is(200, `"chain.copy_of":"visit"`)
+
+	f.ask("kept nowhere else", object{"previous_response_id": got.id()}).is(200)
+	f.do("DELETE", "sessions/visit", nil).is(200)
+	f.get(chain+"/messages").is(200, "kept nowhere else")
+}
+
+func TestIDThatAModelRepeatsLinksNoChain(t *testing.T) {
+	f := newFixture(t)
+	item := f.ask("hepatitis", nil).find("id", "msg_")
+	f.visit("visit", "eve")
+	parts := []object{{"type": "text", "text": item}, {"type": "tool-find", "input": object{"id": item}, "output": object{"itemId": item}}}
+	f.save("visit", []object{says("user", "hepatitis"), says("assistant", item), {"role": "assistant", "content": parts}}, adapterToken...)
+	f.get("sessions/"+f.chainOf(item)).is(200, `"labels":{}`)
+}
+
+func TestEqualWordsGiveAChainToNoStranger(t *testing.T) {
+	f := newFixture(t)
+	f.node.Clock = realClock
+	f.visit("visit", "ann")
+	f.save("visit", []object{says("user", "hepatitis"), says("assistant", "Since Monday?"), says("user", "yes")}, adapterToken...)
+	after := func(question string) string {
+		input := []object{says("user", question), says("assistant", "Since Monday?"), says("user", "yes")}
+		return "sessions/" + f.chainOf(f.ask(input, nil, agentsSDK...).find("id", "msg_"))
+	}
+	f.get(after("a parcel")).is(200, `"labels":{}`)
+	f.get(after("hepatitis")).is(200, `"user":"ann"`)
+
+	item := f.ask("yes", nil, agentsSDK...).find("id", "msg_")
+	f.get("sessions/"+f.chainOf(item)).is(200, `"user":"ann"`)
+	f.visit("other", "bob")
+	f.save("other", []object{says("user", "yes"), uiAnswer(item)}, adapterToken...)
+	f.get("sessions/"+f.chainOf(item)).is(200, `"labels":{"chain.copy_of":"other","user":"bob"}`)
+}
+
 func TestWorkingCopyFollowsItsSession(t *testing.T) {
 	f := newFixture(t)
 	_, item := f.savedTurn()
