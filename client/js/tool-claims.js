@@ -3,7 +3,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { ToolMessage } from "@langchain/core/messages";
 import { codeOf } from "./adapter.js";
-import { CLAIMABLE, OFFLINE, UNKNOWN, isRefused, refusalOf } from "./approvals.js";
+import { CLAIMABLE, OFFLINE, UNKNOWN, approvalsOf, isRefused, refusalOf, sameCall } from "./approvals.js";
 import { claimOf, isUndecided, sendClaim } from "./call-claims.js";
 import { INSIDE } from "./graph-handler.js";
 import { isJson } from "./threads/messages.js";
@@ -26,9 +26,15 @@ export const toolClaims = (saver, { tools, offline } = {}) => ({
     for (let looks = 0; !offline && caller?.id && looks < LOOKS && !await saver[INSIDE].hasStored(thread, caller.id); looks++) await sleep(LOOK_PAUSE);
     const body = claimOf(id, caller?.id ?? args, offline);
     const decided = caller?.id && await saver[INSIDE].decided(thread, id, caller.id);
-    if (decided && isRefused(decided)) return new ToolMessage({ content: refusalOf(decided.decision), tool_call_id: id, name, status: "error" });
+    const refusal = ({ decision }) => new ToolMessage({ content: refusalOf(decision), tool_call_id: id, name, status: "error" });
+    if (decided && isRefused(decided)) return refusal(decided);
     const tool = await claim(session, body, async () => Boolean(decided) || saver[INSIDE].hasApproval(thread));
     if (tool.status === "done") return new ToolMessage({ content: tool.result, tool_call_id: id, name, status: tool.failed ? "error" : "success" });
+    const latest = decided && (await approvalsOf(session))?.find(sameCall(decided)); // another site's refusal may have come with the claim
+    if (latest && isRefused(latest)) {
+      await session.complete(tool, refusalOf(latest.decision), true);
+      return refusal(latest);
+    }
     let outcome;
     try {
       outcome = await run(request);

@@ -10,7 +10,7 @@ import { z } from "zod";
 import { CausewaySaver, StaleResume, graphHandler, toolClaims } from "@causeway-sync/client/langgraph";
 import { serve } from "@causeway-sync/client/serve";
 import { VERDICTS, duringCut, listed, recordOf } from "./approvals.mjs";
-import { clientOf, edges, until } from "./cluster.mjs";
+import { clientOf, edges, link, until } from "./cluster.mjs";
 
 /** Asks for the doses in a question, and repeats the results. */
 class Model extends BaseChatModel {
@@ -119,6 +119,23 @@ test("a tool that needs a claim waits for the link", async (t) => {
     await finished();
     assert.deepEqual([ordered, await recordOf(session)], [[125], ["order 4750 change ran 125"]], form);
   }
+});
+
+test("a refusal that comes with the claim stops the tool", async (t) => {
+  const { session, ordered, graphAt } = await paused(t, "batched", { claims: true });
+  await duringCut(session, async (there) => {
+    await until(async () => (await there.approvals()).length);
+    await there.decide("call_0", "refuse");
+    await session.decide("call_0", "approve");
+    const sessions = Object.getPrototypeOf(session), { claim } = sessions;
+    t.mock.method(sessions, "claim", async function afterCut(...given) {
+      await link(1, true);
+      await until(async () => (await session.approvals())[0].decisions.length === 2);
+      return claim.apply(this, given);
+    });
+    await graphAt(0).invoke(new Command({ resume: { decisions: [{ type: "approve" }] } }), { configurable: { thread_id: session.id } });
+  });
+  assert.deepEqual([ordered, await recordOf(session)], [[], ["order 4750 refuse approve refused"]]);
 });
 
 test("a decision does not answer a second question about its call", async (t) => {

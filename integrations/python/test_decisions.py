@@ -3,12 +3,15 @@
 from __future__ import annotations
 
 import asyncio
+from collections.abc import Iterator
+from contextlib import ExitStack, contextmanager
 from typing import Any
 
 import pytest
 from agents import Agent, Runner, function_tool
 from agents.testing import ScriptedModel, assistant_message, function_call
 from causeway_sync import AsyncClient, Client, Problem
+from causeway_sync._agent_runs import Runs
 from causeway_sync.langgraph import GraphHandler, StaleResume, ToolClaims
 from causeway_sync.openai_agents import CausewaySession
 from langchain.agents.middleware import HumanInTheLoopMiddleware, wrap_tool_call
@@ -200,6 +203,33 @@ def test_at_a_cut_off_site_only_a_claimed_tool_waits(name: str) -> None:
     assert till.ran == ["10", "2"]
 
 
+@contextmanager
+def refused_elsewhere(name: str, call: str, claimer: type, method: str) -> Iterator[None]:
+    """The first site approves during a cut, and gets the other site's refusal just as it claims the call."""
+    waiting(name, site=1)
+    with ExitStack() as cut, pytest.MonkeyPatch.context() as patch:
+        cut.enter_context(apart(name))
+        CLIENTS[0].session(name).decide(call, "approve")
+        CLIENTS[1].session(name).decide(call, "refuse")
+        claim = getattr(claimer, method)
+
+        def after_cut(*arguments: Any) -> Any:
+            cut.close()
+            return claim(*arguments)
+
+        patch.setattr(claimer, method, after_cut)
+        yield
+
+
+def test_a_refusal_that_comes_with_the_claim_stops_the_tool(name: str) -> None:
+    till, own = Till(), keeper()
+    graph = till.graph("batched", own, wrap_tool_call(ToolClaims(own, ["pay"]).wrap))
+    graph.invoke({"messages": ["pay:1"]}, thread(name))
+    with refused_elsewhere(name, "call-1", ToolClaims, "_acquire"):
+        graph.invoke(Command(resume={"decisions": [{"type": "approve"}]}), thread(name))
+    assert (till.ran, record(name)) == ([], [(what("1"), "refuse", "refused", None)])
+
+
 @pytest.mark.parametrize(("form", "verdict"), [("batched", "approve"), ("review", "approve"), ("tool", "refuse")])
 def test_during_a_takeover_the_tool_runs_and_the_model_does_not(name: str, form: str, verdict: Any) -> None:
     till, chat = Till(), CLIENTS[0].session(name)
@@ -332,6 +362,13 @@ async def test_the_agents_sdk_runs_no_tool_again_after_a_failure(name: str) -> N
     with pytest.raises(TimeoutError):
         await ward.resume()
     assert (await ward.resume(), ward.ran, record(name)[0][2]) == ("done", [4750], "ran")
+
+
+async def test_the_agents_sdk_heeds_a_refusal_that_comes_with_the_claim(name: str) -> None:
+    ward = Ward(name, DONE)
+    await ward.pause()
+    with refused_elsewhere(name, "c1", Runs, "_claim"):
+        assert (await ward.resume(claim=["order"]), ward.ran, record(name)[0][2]) == ("done", [], "refused")
 
 
 async def test_the_agents_sdk_drops_a_call_after_a_redaction(name: str) -> None:

@@ -97,6 +97,9 @@ class Runs:
         if not tool:
             return None
         try:
+            latest = await run(self._read_again(paused))
+            if latest != paused:
+                paused, state = latest, await self._state_of(agent, latest, options.get("context"))
             if begun or not state:
                 await self._answer_calls(paused, BEGUN if begun else OUTDATED)
             result = await self._run(agent, paused, None if begun else state, options)
@@ -132,6 +135,12 @@ class Runs:
                 return Paused(name, run["state"], own, bool(taken_over(document)))
             yield from calls.ask("PATCH", "context", body={KEY: {name: None}})
         return None
+
+    def _read_again(self, paused: Paused) -> Steps[Paused]:
+        calls, approvals = (yield from self.home.locate()), {}
+        for call, approval in paused.approvals.items():
+            approvals[call] = yield from _approvals.read_again(calls, approval)
+        return replace(paused, approvals=approvals)
 
     async def _state_of(self, agent: Agent[Any], paused: Paused, context: Any) -> RunState[Any, Any] | None:
         """The SDK's state with the decisions, or None if the conversation of the run is gone."""

@@ -68,6 +68,13 @@ class ClaimAwaited(Problem):
         return Problem, (self.status, self.body)
 
 
+def read_again(calls: SessionCalls, approval: Approval) -> Steps[Approval]:
+    """The approval after a claim was granted. Another site's decision may have arrived with that claim."""
+    name = approval["call"], approval.get("message")
+    known = yield from read(calls, open=False)
+    return next((one for one in known if (one["call"], one.get("message")) == name), approval)
+
+
 def verdict_of(approval: Approval) -> Verdict | None:
     return approval["decision"]["verdict"] if "decision" in approval else None
 

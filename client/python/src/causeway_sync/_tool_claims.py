@@ -8,7 +8,7 @@ from typing import Any, Protocol
 
 from langchain_core.messages import ToolMessage
 
-from ._approvals import BEGUN, CALL_CLAIM, OFFLINE, Approval, ClaimAwaited, refusal_text, verdict_of
+from ._approvals import BEGUN, CALL_CLAIM, OFFLINE, Approval, ClaimAwaited, read_again, refusal_text, verdict_of
 from ._both import Both
 from ._core import Steps, T
 from ._errors import Problem
@@ -34,6 +34,10 @@ class Saver(Protocol):
 
     def _run(self, thread: object, method: Callable[[SaverSteps], Steps[T]], /) -> T: ...
     async def _arun(self, thread: object, method: Callable[[SaverSteps], Steps[T]], /) -> T: ...
+
+
+def _refusal(call: Any, approval: Approval) -> ToolMessage:
+    return ToolMessage(refusal_text(approval), tool_call_id=call["id"], name=call["name"], status="error")
 
 
 class ToolClaims:
@@ -107,7 +111,7 @@ class ToolClaims:
         """The claim, or the message that takes the place of the call's run."""
         call = request.tool_call
         if decided and verdict_of(decided) == "refuse":
-            return ToolMessage(refusal_text(decided), tool_call_id=call["id"], name=call["name"], status="error")
+            return _refusal(call, decided)
         try:
             tool = yield from self._acquire(request)
         except Problem as problem:
@@ -116,6 +120,12 @@ class ToolClaims:
             if problem.code not in REFUSALS:
                 raise
             tool = {"key": "", "status": "done", "failed": True, "result": REFUSALS[problem.code]}
+        if decided and tool["status"] != "done":
+            calls = yield from self._home(request).locate()
+            decided = yield from read_again(calls, decided)
+            if verdict_of(decided) == "refuse":
+                yield from calls.complete(tool, refusal_text(decided), True)
+                return _refusal(call, decided)
         if tool["status"] != "done":
             return tool
         status = "error" if tool.get("failed") else "success"
