@@ -73,6 +73,13 @@ func TestExportFromAllSpaces(t *testing.T) {
 		c.get("/v1/export?space=old&from=2020-01-03T00:00:00Z").is(200, "third").lacks("second")
 		c.get("/v1/export?from=2020-01-03T00:00:00Z&until=2020-01-01T00:00:00Z").is(400)
 	})
+	t.Run("has a working copy only without its session", func(t *testing.T) {
+		c.labelled("ward", "chat", "ann")
+		c.ask("POST", "/v1/spaces/ward/sessions", `{"id":"chain_1","labels":{"chain.copy_of":"chat","user":"ann","patient":"7"}}`).is(201)
+		c.get("/v1/sessions?label=user=ann").is(200, `"id":"chat"`).lacks("chain_1")
+		c.get("/v1/sessions?space=ward").is(200, `"id":"chat"`).lacks("chain_1")
+		c.get("/v1/sessions?label=patient=7").is(200, "chain_1")
+	})
 	t.Run("shows approvals", func(t *testing.T) {
 		c.ask("PUT", visit+"/tools/c1/approval", `{"tool":"order","arguments":{"mg":4750}}`).is(200)
 		c.ask("POST", visit+"/tools/c1/decision", `{"verdict":"change","arguments":{"mg":125}}`, "Causeway-Actor", "nurse").is(200)

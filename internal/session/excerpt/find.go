@@ -60,8 +60,11 @@ func (found *Found) add(r session.Reader, space, id string, q *Query) error {
 	if entry.Updated.Before(q.From) {
 		return nil
 	}
-	if session.IsWorkingCopy(id, m.ShownLabels()) && !session.SelectsWorkingCopies(q.Label) { // its session has the same turns
-		return nil
+	if session.IsWorkingCopy(id, m.ShownLabels()) && !session.SelectsWorkingCopies(q.Label) {
+		repeats, err := hasOriginal(r, space, m.ShownLabels(), q.Label)
+		if repeats || err != nil {
+			return err
+		}
 	}
 	if q.Label != "" {
 		label := session.LabelHash(q.Label)
@@ -80,4 +83,26 @@ func (found *Found) add(r session.Reader, space, id string, q *Query) error {
 	entry.ID, err = session.ShownName(r, space, id)
 	found.Entries = append(found.Entries, entry)
 	return err
+}
+
+// hasOriginal reports whether an export by a label has a session of which the chain with these labels is a working copy. It has
+// none if only the model's settings name the person, for example.
+func hasOriginal(r session.Reader, space string, labels map[string]string, label string) (bool, error) {
+	for key, name := range labels {
+		if session.MainKey(key) != session.CopyLabel || !session.ValidName(name) {
+			continue
+		}
+		id, err := session.Locate(r, space, name)
+		if err != nil {
+			return false, err
+		}
+		m, err := session.HeadAt(r, space, id)
+		if err != nil {
+			return false, err
+		}
+		if m != nil && m.Visible() && (label == "" || session.HasLabel(m.ShownLabels(), label)) {
+			return true, nil
+		}
+	}
+	return false, nil
 }
