@@ -26,7 +26,7 @@ export const toolClaims = (saver, { tools, offline } = {}) => ({
     for (let looks = 0; !offline && caller?.id && looks < LOOKS && !await saver[INSIDE].hasStored(thread, caller.id); looks++) await sleep(LOOK_PAUSE);
     const body = claimOf(id, caller?.id ?? args, offline);
     const decided = caller?.id && await saver[INSIDE].decided(thread, id, caller.id);
-    const refusal = ({ decision }) => new ToolMessage({ content: refusalOf(decision), tool_call_id: id, name, status: "error" });
+    const refusal = (approval) => new ToolMessage({ content: refusalOf(approval.decision), tool_call_id: id, name, status: "error" });
     if (decided && isRefused(decided)) return refusal(decided);
     const tool = await claim(session, body, async () => Boolean(decided) || saver[INSIDE].hasApproval(thread));
     if (tool.status === "done") return new ToolMessage({ content: tool.result, tool_call_id: id, name, status: tool.failed ? "error" : "success" });
