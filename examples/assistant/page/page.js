@@ -24,7 +24,7 @@ async function read() {
     session.messages({ tail: true, limit: 200 }), session.document({ missing: "mark" }), session.approvals({ open: true })]);
   if (mine !== reads) return;
   const next = open.find(({ status }) => status === "waiting");
-  if (next && next.call !== approval?.call) euros.value = next.arguments.euros;
+  if (next && next.call !== approval?.call) euros.value = /** @type {any} */ (next.arguments).euros;
   [messages, about, approval] = [page.messages, doc, next];
   draw();
 }
