@@ -9,7 +9,7 @@ from typing import Any
 from langgraph.store.base import IndexConfig, ensure_embeddings, get_text_at_path
 
 from ._store_cache import Cache
-from ._store_records import Record
+from ._store_item import Record
 from ._store_vectors import Embedding, pack, similarity, unit
 
 TEXTS_AT_ONCE = 96  # in one call of the embedding function

@@ -18,7 +18,8 @@ from langgraph.store.memory import InMemoryStore
 from ._core import Steps, T
 from ._errors import Problem
 from ._store_index import Embed, Index, paths
-from ._store_records import Contents, Json, Namespace, Record, alive, all_values, refreshed, stamp, successor, swept
+from ._store_item import Json, Record
+from ._store_records import Contents, Namespace, alive, all_values, refreshed, stamp, successor, swept
 from ._store_sessions import Sessions
 
 Plan: TypeAlias = Generator[Steps[Any] | Embed, Any, T]

@@ -41,11 +41,11 @@ import re
 from collections.abc import Iterable, Mapping
 from datetime import UTC, datetime, timedelta
 from itertools import count
-from typing import Any, Literal, NotRequired, TypedDict
+from typing import Any, Literal
 
 from ._names import hashed
+from ._store_item import Json, Record
 from ._store_rivals import joined, replaced_by, with_rivals
-from ._store_vectors import Embedding
 
 PREFIX = "lgs:"  # of the names of sessions
 KIND = "langgraph-memory"  # the label "kind" of a session that has labels for its prefixes
@@ -54,25 +54,8 @@ ROLE = "memory"
 LABELLED = 8  # parts of the longest prefix that gets a label
 
 Namespace = tuple[str, ...]
-Json = dict[str, Any]
 Form = Literal["message", "leaf", "refresh"]
 """Where a write puts a record. A refresh changes the message, and leaves its copy alone."""
-
-
-class Record(TypedDict):
-    """An item with its vectors. A record is written as a whole, and has no value if the item was deleted."""
-
-    key: str
-    value: Json | None
-    created_at: str
-    updated_at: str
-    index: NotRequired[list[str] | Literal[False]]
-    embedding: NotRequired[Embedding]
-    ttl: NotRequired[float]
-    expires_at: NotRequired[str]
-    id: NotRequired[str]
-    replaces: NotRequired[list[str]]
-    rivals: NotRequired[list[Record]]
 
 
 def id_of(namespace: Namespace) -> str:

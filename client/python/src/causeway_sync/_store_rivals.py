@@ -10,10 +10,8 @@ value that was only refreshed at the other site from a value that was put there.
 from __future__ import annotations
 
 from collections.abc import Iterable
-from typing import TYPE_CHECKING
 
-if TYPE_CHECKING:
-    from ._store_records import Record
+from ._store_item import Record
 
 REMEMBERED = 16  # ids in replaces; a refreshed value that is older than these counts as a rival
 

@@ -11,18 +11,8 @@ from ._errors import Problem, Unreachable
 from ._homes import ID, MISSING, Home, Homes
 from ._session import PAGE, Query, SessionCalls, path_of, sessions_call
 from ._store_cache import Cache
-from ._store_records import (
-    EARLIER_KIND,
-    PREFIX,
-    Contents,
-    Form,
-    Json,
-    Namespace,
-    Record,
-    id_of,
-    labels_of,
-    namespace_of,
-)
+from ._store_item import Json, Record
+from ._store_records import EARLIER_KIND, PREFIX, Contents, Form, Namespace, id_of, labels_of, namespace_of
 
 LOT_RECORDS = 31  # in one commit: a batch takes 64 writes
 LOT_BYTES = 900_000  # in one commit, unless one record is larger
