@@ -172,6 +172,16 @@ async def test_a_turn_costs_the_same_at_any_length(name: str) -> None:
     assert short[0] == long[0] == 3
 
 
+async def test_a_kept_history_hides_no_takeover(name: str) -> None:
+    with Counting(EDGES[0]) as client:
+        await begin(client, name, 20)
+        await turn(client, name, 20)
+        client.session(name).take_over("Kim")
+        for length in (22, 23):
+            with pytest.raises(Problem, match="taken_over"):
+                await turn(client, name, length)
+
+
 async def test_the_least_recently_read_history_is_dropped(name: str) -> None:
     with Counting(EDGES[0], history_bytes=25_000) as client:
         await begin(client, name + "a", 20)

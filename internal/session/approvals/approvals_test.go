@@ -51,19 +51,20 @@ func twoSites(t *testing.T) (a, b *enginetest.Replica) {
 func describe(list []approvals.Approval) string {
 	var lines []string
 	for _, a := range list {
-		line := fmt.Sprintf("%s/%s%s %s", a.Message, a.Call, a.Arguments, a.Status)
+		var line strings.Builder
+		fmt.Fprintf(&line, "%s/%s%s %s", a.Message, a.Call, a.Arguments, a.Status)
 		for _, d := range a.Decisions {
-			line += fmt.Sprintf(" %s%s@%s", d.Verdict, d.Arguments, d.Node)
+			fmt.Fprintf(&line, " %s%s@%s", d.Verdict, d.Arguments, d.Node)
 			if d == a.Decision {
-				line += "!"
+				line.WriteString("!")
 			}
 		}
 		for _, o := range append([]*approvals.Outcome{a.Outcome}, a.OtherOutcomes...) {
 			if o != nil {
-				line += fmt.Sprintf(" %s%s", o.State, o.Arguments)
+				fmt.Fprintf(&line, " %s%s", o.State, o.Arguments)
 			}
 		}
-		lines = append(lines, line)
+		lines = append(lines, line.String())
 	}
 	return strings.Join(lines, "; ")
 }

@@ -14,7 +14,8 @@ from ._kept import History, Place
 from ._missing import incomplete
 from ._seen import Latest, Seen
 from ._session import PAGE, Query, SessionCalls
-from ._types import Change, Message
+from ._takeover import taken_over
+from ._types import Change, Document, Message
 
 MOST_CHANGES = 500  # from which a history is read anew
 OVERHEAD = 64  # bytes that Python needs beside those of a value or an id
@@ -65,6 +66,20 @@ def forget(calls: SessionCalls, *views: View[Any]) -> None:
     """Drops what is kept of a session."""
     for view in views:
         calls.core.histories.put((calls.space, calls.id, view), None)
+
+
+def read_takeover(calls: SessionCalls, view: View[Any], just_read: bool) -> Steps[Document | None]:
+    """The session's document during a takeover, or None. After a `read`, that usually takes no request."""
+    kept, key = calls.core.histories, (calls.space, calls.id, view)
+    history = kept.get(key)
+    if just_read and history and history.lacks_takeover:
+        return None
+    document = yield from calls.marked_document()
+    if taken_over(document):
+        return document
+    if history:  # it is older than the document, so its next changes have each later takeover
+        kept.put(key, replace(history, lacks_takeover=True), instead_of=history)
+    return None
 
 
 def _suffices(history: History, last: int | None) -> bool:
@@ -125,7 +140,9 @@ def _updated(calls: SessionCalls, view: View[T], old: History) -> Steps[History]
     if any(map(incomplete, added)):
         raise Doubt
     ids, values, size = _packed(view, added)
-    return History(old.node, version, old.whole, end[-1], old.ids + ids, old.values + values, old.size + size)
+    history = History(old.node, version, old.whole, end[-1], old.ids + ids, old.values + values, old.size + size)
+    same_context = all(change["type"] != "context" for change in changes)
+    return replace(history, lacks_takeover=old.lacks_takeover and same_context)
 
 
 def _appended(known: Sequence[str], changes: list[Change]) -> list[Message]:

@@ -35,6 +35,8 @@ class History:
     values: tuple[bytes, ...] = ()
     """Marshalled, which is compact and the fastest way to give each caller a deep copy."""
     size: int = 1024  # bytes, with this object and its key
+    lacks_takeover: bool = False
+    """A read of the session has shown no takeover, and the context has not changed up to the version."""
 
 
 class Histories:
@@ -49,9 +51,11 @@ class Histories:
         with self._lock:
             return self._kept.get(key)
 
-    def put(self, key: Hashable, history: History | None) -> None:
-        """Replaces or drops a history, and drops others until all fit."""
+    def put(self, key: Hashable, history: History | None, instead_of: History | None = None) -> None:
+        """Replaces or drops a history, and drops others until all fit. ``instead_of`` must be the one that is kept."""
         with self._lock:
+            if instead_of and self._kept.get(key) is not instead_of:
+                return
             if old := self._kept.pop(key, None):
                 self._size -= old.size
             if history and history.node and history.size <= self._most:

@@ -18,11 +18,11 @@ from ._client import Client
 from ._compaction import Known, Stored, kept
 from ._core import Steps
 from ._errors import Problem
-from ._history import View, forget, read
+from ._history import View, forget, read, read_takeover
 from ._homes import MISSING, Home, Homes
 from ._items import Form, is_further, is_question, to_item, to_message, with_files
 from ._replace import MOST_MESSAGES, append_messages, replace_messages
-from ._takeover import refuse_answer, taken_over
+from ._takeover import refuse_answer
 from ._turn import is_serving
 
 LABELS = {"kind": "openai-agents"}
@@ -71,6 +71,7 @@ class CausewaySession:
         # Until the next write: the last get_items found the session erased; this object erased it in order to clear it.
         self._found_erased = self._erased_here = False
         self._used = False  # this object has read or written, so a run may have begun before an erasure
+        self._just_read = False  # get_items has run since the last look for a takeover
         self._runs = Runs(self, self._both, self._home, lambda: self._read(ITEMS_WITH_IDS, None))
 
     async def get_items(self, limit: int | None = None) -> list[TResponseInputItem]:
@@ -148,13 +149,14 @@ class CausewaySession:
         if is_serving():
             return
         calls = yield from self._home.locate()
+        just_read, self._just_read = self._just_read, False
         try:
-            document = yield from calls.marked_document()
+            document = yield from read_takeover(calls, ITEMS_WITH_IDS, just_read)
         except Problem as problem:
             if problem.code in MISSING:
                 return
             raise
-        if taken_over(document):
+        if document:
             if unstored:
                 yield from self._add(unstored)
             yield from refuse_answer(calls, document)
@@ -165,6 +167,7 @@ class CausewaySession:
         known = Known(earlier.ids | {id for id, _ in found}, +earlier.added, earlier.partial)
         self._known_before, self._known = self._known, known
         self._found_erased, self._used = lack == "session_erased", True
+        self._just_read = True
         return [item for _, item in found]
 
     def _read(self, view: View[Row], limit: int | None) -> Steps[tuple[list[Row], str]]:
