@@ -139,6 +139,9 @@ type Decision = approvals.Decision
 //		MissingOps []string `json:"missing_ops,omitempty"`
 //		// MissingFiles hold large values of the context or the conflicts that this node lacks. A placeholder stands for each value.
 //		MissingFiles []string `json:"missing_files,omitempty"`
+//		// Away names the edges that have written to the session, and are cut off from the core. They may have more. An answer has them in
+//		// a header, because they change without the version.
+//		Away []string `json:"-"`
 //		// ClosingCount is how many of the messages are closing messages of the OpenAI endpoint. Only a read with readable=true sets it.
 //		ClosingCount int `json:"closing_count,omitempty"`
 //	}

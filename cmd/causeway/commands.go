@@ -93,6 +93,7 @@ func conversationCommands() commandGroup {
 			"causeway export --all-spaces --from 2030-01-01 --until 2030-01-31 --format csv --out january.csv",
 			"causeway export --space shop --format openai --label model.fallback=yes --out review.jsonl",
 		},
+		flagGroups: []flagGroup{{"Select conversations", "all-spaces label session from until"}},
 	}, {
 		name: "feed", args: "URL", run: runFeed, summary: "Send the changes of a space to a webhook, NATS or Kafka",
 		details: `The command runs until you stop it, and resumes from its position at the next start.
