@@ -155,7 +155,9 @@ func (k *talk) check(t *testing.T, node string) int {
 		want = append(want, item{Role: "user", Content: []struct{ Text string }{{question}}})
 		if r := k.answers[question]; r.Status == "completed" {
 			want, turns = append(want, r.Output...), turns+1
-			if text := fmt.Sprint(r.Output); !strings.Contains(text, `"`+question+`".`) {
+			text := fmt.Sprint(r.Output)
+			afterUnanswered := strings.Contains(text, "\n\n"+question+`".`) // the model gets both questions as one message
+			if !strings.Contains(text, `"`+question+`".`) && !afterUnanswered {
 				t.Errorf("the answer to %s is cut short: %s", question, text)
 			}
 		}

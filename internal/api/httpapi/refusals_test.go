@@ -250,6 +250,7 @@ func nameRefusals() []badInput {
 		{"events of an unknown session", 404, "session_not_found", get(at("nobody", "events"))},
 		{"unknown message", 404, "message_not_found", on("DELETE", at("s-1", "messages/m-9"), "")},
 		{"messages after an unknown one", 404, "message_not_found", get(at("s-1", "messages?after=m-9"))},
+		{"decision that nobody has asked for", 404, "approval_not_found", failing(session.ErrNoApproval)},
 		{"space that the node does not carry", 404, "space_not_found", failing(refusal.ErrNoSpace)},
 		{"space that the node's certificate does not name", 403, "space_not_allowed", failing(refusal.ErrSpaceNotAllowed)},
 		{"removal of an unknown core node", 404, "node_not_found", on("DELETE", "/v1/cluster/nodes/core-9", "")},
@@ -266,6 +267,7 @@ func stateRefusals() []badInput {
 	return []badInput{
 		{"session id that exists", 409, "session_exists", on("POST", sessionsURL, `{"id":"s-1"}`)},
 		{"message id that exists", 409, "message_exists", post("messages", `{"id":"m-1","role":"a","content":1}`)},
+		{"second decision", 409, "already_decided", failing(session.ErrDecided)},
 		{"illegal transition", 409, "illegal_transition", post("transitions", `{"to":"reopened"}`)},
 		{"message to an ended session", 409, "session_ended", again("ended")},
 		{"edit of a redacted message", 409, "message_redacted",

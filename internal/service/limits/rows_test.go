@@ -59,6 +59,7 @@ func sessionLimits() []limit {
 		{"name of a space or message", size(session.MaxNameBytes), "`bad_name`"},
 		{"labels", count(session.MaxLabels) + " of " + size(session.MaxLabelBytes), tooLarge},
 		{"a message", "`limits.file_bytes`; above " + size(session.MaxMessageBytes) + " it lies in a file", "`message_too_large`"},
+		{"the content of a session's [pinned messages](sessions.md#pinned-messages)", size(session.MaxPinnedBytes), tooLarge},
 		{"the result of a tool call", "the same", tooLarge},
 		{"messages in one call", count(session.MaxAppendMessages) + "; " + size(session.MaxAppendBytes) + " beside what lies in files", "`batch_too_large`"},
 		{"messages in one call of an import", count(session.MaxBatchMessages) + "; " + size(session.MaxBatchBytes) + " beside what lies in files",
