@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"iter"
+	"maps"
+	"slices"
 	"strings"
 	"testing"
 
@@ -268,6 +270,35 @@ func TestDepartureTakesOnlyHerArguments(t *testing.T) {
 		a.Do(session.ErasureSession, session.EraseLabel{Label: "user=bob"})
 		wantRecord(a, `ann/ann1 decided change1@a!; bob/bob closed change@a! dropped`)
 		wantNoSecret(a)
+	}
+}
+
+// A compacted message does not say whose it was, unless it has an approval.
+func TestDepartureTakesResultsOfCompactedMessages(t *testing.T) {
+	t.Parallel()
+	a, _, _ := enginetest.Indexed(t)
+	a.Do("s", session.OpenSession{})
+	for _, turn := range [][3]string{{"ann", "shown", `"kept 1"`}, {"ann", "approved", `"kept 2"`}, {"bob", "plain", `"secret"`}} {
+		name, tag, id := turn[0], session.AskerTag(turn[0]), turn[1]
+		a.Do("s", session.PatchLabels{Set: map[string]string{session.AskerKey(tag, name): name}})
+		draft := calling(id, id)
+		draft.Metadata = fmt.Appendf(nil, `{%q:%q}`, session.AskerMember, tag)
+		a.Do("s", session.Append{Messages: []session.Draft{draft}})
+		if id == "approved" {
+			a.Do("s", step(session.StepAsk, id, "1"))
+		}
+		claim := a.Do("s", session.ClaimTool{Call: id, By: "w"}).Ops[0]
+		a.Do("s", session.CompleteTool{Claim: claim.Dot, Result: []byte(turn[2])})
+	}
+	if err := a.Rewrite("s", "", &session.Rewrite{Compacts: true, Replaces: []string{"approved", "plain"}}, enginetest.Say("summary")); err != nil {
+		t.Fatal(err)
+	}
+	a.Do(session.ErasureSession, session.EraseLabel{Label: "user=bob"})
+	wantRecord(a, `approved/approved1 waiting`)
+	wantNoSecret(a)
+	stored := bytes.Join(slices.Collect(maps.Values(a.Tx.Values)), nil)
+	if !bytes.Contains(stored, []byte("kept 1")) || !bytes.Contains(stored, []byte("kept 2")) {
+		t.Error("the erasure has taken a result of the other asker")
 	}
 }
 

@@ -118,6 +118,16 @@ func (rec *Record) Find(call, message string) (*Approval, error) {
 // LastClaim returns the claim of the latest step of an approval that the record has returned. The next step takes it over.
 func (rec *Record) LastClaim(a *Approval) vclock.Dot { return rec.claims[a.last] }
 
+// HasMessage reports whether an approval belongs to the message with this id.
+func (rec *Record) HasMessage(id string) bool {
+	for key := range rec.ledgers {
+		if session.CallerOf(key) == id {
+			return true
+		}
+	}
+	return false
+}
+
 // Wrote reports whether an op directly follows a request in its feed, as the label does that the request sets.
 func (rec *Record) Wrote(op vclock.Dot) bool {
 	op.Seq--

@@ -9,6 +9,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/approvals"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -63,7 +64,9 @@ type pass struct {
 	requests  []session.ErasureRequest
 	departure *session.Departure
 	hers      func(tag string) bool
-	names     []session.Op // by which the session has the labels of the requests
+	receipts  []session.Digest  // the labels of the receipts of those who leave
+	approvals *approvals.Record // nil until it is needed
+	names     []session.Op      // by which the session has the labels of the requests
 
 	completes bool // the op of the last step completes a claim
 
@@ -99,6 +102,9 @@ func (e *erasing) takeTurns(q *session.ErasureRequest, requests []session.Erasur
 	d *session.Departure) error {
 	p := pass{src: &session.Source{Reader: e.tx, Space: e.space, Session: note.Session, Head: m}, requests: requests, departure: d}
 	p.hers = func(tag string) bool { return slices.Contains(d.Leaving, tag) }
+	for _, tag := range d.Leaving {
+		p.receipts = append(p.receipts, session.ReceiptLabel(note.Session, tag))
+	}
 	ended, err := e.run(&p, note)
 	if err != nil {
 		return err
@@ -151,7 +157,7 @@ func (e *erasing) takeLateTurns(note session.DueNote) error {
 		return e.tx.Delete(key)
 	}
 	src := &session.Source{Reader: e.tx, Space: e.space, Session: note.Session, Head: m}
-	p := pass{src: src, requests: requests, departure: &session.Departure{}}
+	p := pass{src: src, requests: requests, departure: &session.Departure{}, receipts: []session.Digest{note.Label}}
 	p.hers = func(tag string) bool { return session.ReceiptLabel(note.Session, tag) == note.Label }
 	ended, err := e.run(&p, note)
 	if err != nil {
@@ -159,7 +165,7 @@ func (e *erasing) takeLateTurns(note session.DueNote) error {
 	}
 	bodies := p.redactions
 	var left []string
-	if len(bodies) > 0 {
+	if p.taken != "" {
 		left = []string{p.taken}
 	}
 	for tag, since := range p.back { // there is at most one
@@ -268,7 +274,7 @@ func (p *pass) next() error {
 		return nil
 	}
 	if err == nil && p.completes && p.src.Head.HasRemovals() {
-		return p.takeApproval(p.dot)
+		return p.takeResult(p.dot)
 	}
 	if message == nil || !p.isHers(message, tag) {
 		return err
@@ -291,9 +297,9 @@ func (p *pass) next() error {
 	return nil
 }
 
-// takeApproval adds a redaction if an op asks for an approval in a turn that a request covers, and a compaction has removed the
-// message. The approval outlasts a compaction, but not a redaction.
-func (p *pass) takeApproval(dot vclock.Dot) error {
+// takeResult adds a redaction if an op completes a claim of a turn that a request covers, and a compaction has removed the
+// calling message. Results and approvals outlast a compaction, but not a redaction.
+func (p *pass) takeResult(dot vclock.Dot) error {
 	src := p.src
 	op, _, err := session.OpAt(src.Reader, src.Space, dot)
 	if err == nil {
@@ -305,11 +311,17 @@ func (p *pass) takeApproval(dot vclock.Dot) error {
 	}
 	claim, _, err := session.ClaimAt(src.Reader, src.Space, src.Session, op.Deps, done.Claim)
 	id := session.CallerOf(claim.Key)
-	if err != nil || id == "" || !session.IsApprovalKey(claim.Key) || claim.By != string(session.StepAsk) {
+	if err != nil || id == "" {
 		return err
 	}
 	if _, stored, err := session.LocateMessage(src.Reader, src.Space, src.Session, src.Head, id); stored || err != nil {
 		return err
+	}
+	if !session.IsApprovalKey(claim.Key) {
+		return p.takeNamelessResult(&op, id)
+	}
+	if claim.By != string(session.StepAsk) {
+		return nil
 	}
 	tag := session.AskerOf(done.Result)
 	if p.hers(tag) {
@@ -323,17 +335,48 @@ func (p *pass) takeApproval(dot vclock.Dot) error {
 	return nil
 }
 
-// spares reports whether no request covers a message of a leaving asker. If so, it notes that she has come back.
-func (p *pass) spares(turn *session.Op, tag string) (bool, error) {
-	r := p.src.Reader
-	receipts, err := session.ReceiptsAt(r, p.src.Space, session.ReceiptLabel(p.src.Session, tag))
+// takeNamelessResult is for the result of a call in a removed message. Only an approval says whose that message was. Without
+// one the result may be hers, so it goes with each departure that covers it.
+func (p *pass) takeNamelessResult(result *session.Op, message string) (err error) {
+	if p.approvals == nil {
+		if p.approvals, err = approvals.Read(p.src); err != nil {
+			return err
+		}
+	}
+	if p.approvals.HasMessage(message) {
+		return nil
+	}
+	for _, label := range p.receipts {
+		covered, err := p.covers(result, label)
+		if err != nil {
+			return err
+		}
+		if covered {
+			p.redactions = append(p.redactions, session.Redact{Message: message})
+			break
+		}
+	}
+	return nil
+}
+
+// covers reports whether a request covers an op of the asker whose receipts have this label.
+func (p *pass) covers(op *session.Op, label session.Digest) (bool, error) {
+	receipts, err := session.ReceiptsAt(p.src.Reader, p.src.Space, label)
 	if err != nil {
 		return false, err
 	}
 	for i := range p.requests {
-		if covered, err := p.requests[i].CoversTurn(r, turn, receipts, p.names); covered || err != nil {
-			return false, err
+		if covered, err := p.requests[i].CoversTurn(p.src.Reader, op, receipts, p.names); covered || err != nil {
+			return covered, err
 		}
+	}
+	return false, nil
+}
+
+// spares reports whether no request covers a message of a leaving asker. If so, it notes that she has come back.
+func (p *pass) spares(turn *session.Op, tag string) (bool, error) {
+	if covered, err := p.covers(turn, session.ReceiptLabel(p.src.Session, tag)); covered || err != nil {
+		return false, err
 	}
 	if at := session.LabelledAt(turn); p.back[tag] == 0 || at < p.back[tag] {
 		p.back[tag] = at
