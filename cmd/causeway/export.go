@@ -128,6 +128,7 @@ type exporter struct {
 	spaceImplied bool   // no flag has chosen the space
 	label, name  string // select sessions; empty: all
 	dates        excerpt.Range
+	withheld     []string // see [service.ExportList]
 
 	list                 service.ExportList // the first page, which says what the export may lack
 	hurried              atomic.Bool        // the export does not wait for what the node lacks

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"encoding/json"
 	"os"
 	"path/filepath"
 	"strings"
@@ -79,6 +80,48 @@ func TestExportFromAllSpaces(t *testing.T) {
 		c.get("/v1/sessions?label=user=ann").is(200, `"id":"chat"`).lacks("chain_1")
 		c.get("/v1/sessions?space=ward").is(200, `"id":"chat"`).lacks("chain_1")
 		c.get("/v1/sessions?label=patient=7").is(200, "chain_1")
+	})
+	t.Run("names a copy of a shared conversation, and lacks its words", func(t *testing.T) {
+		c.ask("POST", "/v1/spaces/copies/sessions", `{"id":"team"}`).is(201)
+		c.asks("copies", "team", "eva", "eva's words")
+		c.asks("copies", "team", "max", "max's words")
+		items := c.get("/v1/spaces/copies/openai/conversations/team/items?order=asc").is(200).body
+		var page struct{ Data json.RawMessage }
+		if err := json.Unmarshal([]byte(items), &page); err != nil {
+			t.Fatal(err)
+		}
+		c.ask("POST", "/v1/spaces/copies/openai/conversations", `{"items":`+string(page.Data)+`}`).is(200)
+		for person, other := range map[string]string{"eva": "max", "max": "eva"} {
+			code, out, errs := cli(t, "", "export", "--space", "copies", "--label", "user="+person, "--data", c.cfg.Data)
+			if code != 0 || !strings.Contains(out, person+"'s words") || strings.Contains(out, other+"'s") || !strings.Contains(errs, "lacks the session copies/conv_") {
+				t.Errorf("the export of %s: exit %d, %s%s", person, code, out, errs)
+			}
+			answer := c.get("/v1/export?label=user="+person).is(200, person+"'s words")
+			answer.lacks(other + "'s")
+			if !strings.Contains(answer.header.Get("Causeway-Not-Covered"), "other people's words: 1") {
+				t.Errorf("the headers are %v, want the count of what is withheld", answer.header)
+			}
+		}
+		c.get("/v1/sessions?label=user=max").is(200, `"withheld":["copies/conv_`)
+		c.says("export --space copies --label user.mixed=yes", "eva's words", "max's words")
+	})
+	t.Run("has her aliases, forks and memory", func(t *testing.T) {
+		const sessions = "/v1/spaces/home/sessions"
+		for id, labels := range map[string]string{
+			"alias":   `"user":"u-17","user.alias.1":"ida"`,
+			"hash":    `"user":"u-18","safety_identifier":"ida"`,
+			"chain_2": `"user":"ida","chain.forked_from":"chain_1"`,
+			"memory":  `"user":"ida","kind":"langgraph-memory"`,
+		} {
+			c.ask("POST", sessions, `{"id":"`+id+`","labels":{`+labels+`},"context":{"note":"context of `+id+`"}}`).is(201)
+			c.ask("POST", sessions+"/"+id+"/messages", `{"messages":[{"id":"root","role":"user","content":"words in `+id+`"}]}`).is(201)
+		}
+		for _, branch := range []string{"left", "right"} {
+			c.ask("POST", sessions+"/chain_2/messages", `{"messages":[{"role":"assistant","parent":"root","content":"`+branch+` branch"}]}`).is(201)
+		}
+		words := []string{"words in alias", "words in hash", "words in chain_2", "words in memory", "left branch", "right branch"}
+		c.says("export --all-spaces --label user=ida", append(words, "context of memory")...)
+		c.get("/v1/export?label=user=ida&as=csv").is(200, words...)
 	})
 	t.Run("shows approvals", func(t *testing.T) {
 		c.ask("PUT", visit+"/tools/c1/approval", `{"tool":"order","arguments":{"mg":4750}}`).is(200)

@@ -86,6 +86,7 @@ func (ex *exporter) selected(ctx context.Context) iter.Seq2[excerpt.Entry, error
 		}
 		for page := ex.list; ; {
 			ex.expired += page.Expired
+			ex.withheld = append(ex.withheld, page.Withheld...)
 			for _, entry := range page.Sessions {
 				if !yield(entry, nil) {
 					return
@@ -124,6 +125,9 @@ func (ex *exporter) reportSelection(warnings io.Writer) error {
 	}
 	if ex.expired > 0 {
 		fmt.Fprintf(warnings, "the output lacks %s with the label, which only an erasure reaches\n", plural(ex.expired, "expired session"))
+	}
+	for _, name := range ex.withheld {
+		fmt.Fprintf(warnings, "the output lacks the session %s, which has other people's words too: review it by hand\n", name)
 	}
 	var away []string
 	for _, site := range ex.list.Away {

@@ -38,6 +38,7 @@ func (n *Node) ListExport(ctx context.Context, q service.ExportQuery) (service.E
 			return list, fmt.Errorf("space %s: %w", space, err)
 		}
 		list.Sessions, list.Expired = append(list.Sessions, found.Entries...), list.Expired+found.Expired
+		list.Withheld = append(list.Withheld, found.Withheld...)
 		q.Limit -= found.Looked
 		if q.Limit <= 0 {
 			list.Next = space + "/" + found.Last

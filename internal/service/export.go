@@ -23,6 +23,7 @@ type ExportList struct {
 	Sessions []excerpt.Entry `json:"sessions"`
 	Next     string          `json:"next,omitempty" doc:"goes back in as after; absent at the end, and only there: a page may be short or empty"`
 	Expired  int             `json:"expired,omitempty" doc:"further sessions of this page that have the label, but have expired and cannot be read"`
+	Withheld []string        `json:"withheld,omitempty" doc:"further sessions of this page, as space/id, in which the person's words cannot be told from other people's"`
 	ExportGaps
 }
 

@@ -6,6 +6,7 @@ import (
 	"encoding/base64"
 	"errors"
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -16,6 +17,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/excerpt"
 	"github.com/causeway-sync/causeway/internal/session/waiting"
 )
 
@@ -200,7 +202,7 @@ func (g *Guard) namePerson(ctx context.Context, cmd *session.Command, original, 
 // openCopy opens a chain that another node has written and this node lacks. The sync merges both, even after an erasure. Of two
 // openings only one shows its labels, so the labels are a write of their own.
 func (g *Guard) openCopy(ctx context.Context, cmd *session.Command, original *session.Document, id string) error {
-	labels := session.PatchLabels{Set: session.LabelsForCopy(nil, original.ID, waiting.Without(original.Labels))}
+	labels := session.PatchLabels{Set: labelsForCopy(nil, original.ID, waiting.Without(original.Labels))}
 	_, err := g.node.WriteAll(ctx, []session.Command{beside(cmd, id, session.OpenSession{TTL: ChainTTL}), beside(cmd, id, labels)}, Local)
 	return err
 }
@@ -208,7 +210,7 @@ func (g *Guard) openCopy(ctx context.Context, cmd *session.Command, original *se
 // align gives a working copy the labels and the deadline of its session, and removes some labels. If the session has no
 // deadline, the copy keeps its own, unless the program refers to its items.
 func (g *Guard) align(ctx context.Context, cmd *session.Command, original, chain *session.Document, obsolete []string, referred bool) error {
-	patch := session.PatchLabels{Set: session.LabelsForCopy(chain.Labels, original.ID, waiting.Without(original.Labels)), Remove: obsolete}
+	patch := session.PatchLabels{Set: labelsForCopy(chain.Labels, original.ID, waiting.Without(original.Labels)), Remove: obsolete}
 	if len(patch.Set)+len(patch.Remove) > 0 {
 		if err := g.writeBeside(ctx, cmd, chain.ID, patch); err != nil {
 			return err
@@ -390,4 +392,13 @@ func copyLabelOf(id string) string { return session.CopyLabel + "=" + nameOf(id)
 // ended reports whether an error says that a session was erased or has expired.
 func ended(err error) bool {
 	return errors.Is(err, session.ErrSessionErased) || errors.Is(err, session.ErrSessionExpired)
+}
+
+// labelsForCopy is [session.LabelsForCopy], and marks the copy of a shared session. That copy may outlast its session.
+func labelsForCopy(chain map[string]string, id string, labels map[string]string) map[string]string {
+	if session.IsShared(labels) {
+		labels = maps.Clone(labels)
+		labels[excerpt.MixedLabel] = "yes"
+	}
+	return session.LabelsForCopy(chain, id, labels)
 }

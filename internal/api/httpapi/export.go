@@ -116,11 +116,14 @@ func (a *api) export(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (d *download) send(w http.ResponseWriter, r *http.Request) error {
-	list, err := d.eraser.ListExport(r.Context(), d.query)
+	list, err := d.firstList(r.Context())
 	if err != nil {
 		return err
 	}
 	d.setHeaders(w.Header(), list.ExportGaps)
+	if len(list.Withheld) > 0 {
+		w.Header().Add(headerNotCovered, fmt.Sprintf("sessions with other people's words: %d, which GET /v1/sessions lists as withheld", len(list.Withheld)))
+	}
 	out := &prefixed{Writer: exchange.Download(w), prefix: rows.Header(d.format)}
 	for {
 		for _, entry := range list.Sessions {
@@ -137,6 +140,18 @@ func (d *download) send(w http.ResponseWriter, r *http.Request) error {
 			return err
 		}
 	}
+}
+
+// firstList returns the first page of the list. For a person it joins all pages, because the headers count what is withheld.
+func (d *download) firstList(ctx context.Context) (service.ExportList, error) {
+	list, err := d.eraser.ListExport(ctx, d.query)
+	for err == nil && list.Next != "" && excerpt.SelectsPerson(d.query.Label) {
+		var page service.ExportList
+		d.query.After = list.Next
+		page, err = d.eraser.ListExport(ctx, d.query)
+		list.Sessions, list.Withheld, list.Next = append(list.Sessions, page.Sessions...), append(list.Withheld, page.Withheld...), page.Next
+	}
+	return list, err
 }
 
 // prefixed writes a prefix with the first bytes, so that an earlier error can still be the answer.

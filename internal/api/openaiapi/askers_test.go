@@ -147,6 +147,28 @@ func TestNamelessCopyGoesWithAnyAsker(t *testing.T) {
 	f.check(json.Unmarshal(f.get("/conversations/s/items?order=asc").is(200).Body.Bytes(), &page))
 	f.ask(append(page.Data, says("user", "sum up")), nil).is(200)
 	f.do("POST", "/conversations", object{"items": page.Data}).is(200)
+	for _, label := range []string{"user=ann", "user=bob"} {
+		f.get("sessions?label="+label).is(200, "chain_", "conv_")
+	}
+	f.get("sessions?label=user.mixed=yes").is(200, "chain_", "conv_", `!"id":"s"`)
 	f.erase("bob").is(200, `"sessions":3`, `"shared_sessions":1`)
 	f.get("sessions").is(200, "!chain_", "!conv_")
+}
+
+func TestCopyOfSeveralPeopleIsMarked(t *testing.T) {
+	t.Parallel()
+	for second, want := range map[string]string{"ann": "!chain_", "bob": "chain_"} {
+		t.Run(second, func(t *testing.T) {
+			f := newFixture(t)
+			var items []object
+			for id, user := range map[string]string{"one": "ann", "two": second} {
+				f.ask("in "+id, nil, "Causeway-Session", id, "Causeway-User", user).is(200)
+				var page struct{ Data []object }
+				f.check(json.Unmarshal(f.get("/conversations/"+id+"/items?order=asc").is(200).Body.Bytes(), &page))
+				items = append(items, page.Data...)
+			}
+			f.ask(append(items, says("user", "sum up")), nil).is(200)
+			f.get("sessions?label=user.mixed=yes").is(200, want)
+		})
+	}
 }

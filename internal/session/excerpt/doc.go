@@ -2,8 +2,9 @@
 // person, and which messages lie in a range of dates.
 //
 // An export by a label has what an erasure by that label would take, so [Find] and [ForLabel] ask package erase. They differ
-// from an erasure in one case. If the application has named a person the owner of a session in which others have asked too,
-// her erasure takes the whole session, but her export lacks the others' turns.
+// from an erasure in two cases. If the application has named a person the owner of a session in which others have asked too,
+// her erasure takes the whole session, but her export lacks the others' turns. And her export only names a session
+// that has the [MixedLabel].
 //
 // The package is pure.
 package excerpt

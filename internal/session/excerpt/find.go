@@ -24,10 +24,11 @@ type Entry struct {
 
 // Found is the result of [Find].
 type Found struct {
-	Entries []Entry
-	Expired int    // sessions that an erasure would take, but that no client can read
-	Looked  int    // sessions that count against the limit
-	Last    string // the stored name of the last of those
+	Entries  []Entry
+	Withheld []string // the sessions with the [MixedLabel], as "space/name"
+	Expired  int      // sessions that an erasure would take, but that no client can read
+	Looked   int      // sessions that count against the limit
+	Last     string   // the stored name of the last of those
 }
 
 // Find lists the sessions of a space that an erasure by the label would reach, in the order of their names. In a space
@@ -81,7 +82,11 @@ func (found *Found) add(r session.Reader, space, id string, q *Query) error {
 		return nil
 	}
 	entry.ID, err = session.ShownName(r, space, id)
-	found.Entries = append(found.Entries, entry)
+	if isWithheld(m, q.Label) {
+		found.Withheld = append(found.Withheld, space+"/"+entry.ID)
+	} else {
+		found.Entries = append(found.Entries, entry)
+	}
 	return err
 }
 

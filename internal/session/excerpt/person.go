@@ -2,6 +2,7 @@ package excerpt
 
 import (
 	"encoding/json"
+	"fmt"
 	"maps"
 	"slices"
 
@@ -20,6 +21,9 @@ func ForLabel(r session.Reader, space, id, label string, part *session.Copy) err
 	}
 	if !slices.Contains(m.LabelHashes(), hash) {
 		return session.ErrNoSession
+	}
+	if isWithheld(m, label) {
+		return fmt.Errorf("the session has the label %s, so no part of it is known to be the person's: %w", MixedLabel, session.ErrNoSession)
 	}
 	tags := m.AskersAmongOthers(hash)
 	if tags == nil {
