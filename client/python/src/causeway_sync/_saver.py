@@ -141,6 +141,7 @@ class SaverSteps:
             reader = self.reader
             closes = abandons and any(not approvals.has_ended(reader, head) for head in reader.heads()[:1])
             paused = approvals.may_resume(reader, caller, run, (config.get("metadata") or {}).get("run_id"))
+            paused |= DECIDED in config["configurable"] and not run.has_input  # such input only answers calls
             found = reader.latest(named, run.has_input or closes, paused)
             if found and paused:
                 found.config["configurable"].update(approvals.leaving_open(reader, run))

@@ -7,13 +7,13 @@ from __future__ import annotations
 
 import hashlib
 import json
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any, Literal
 
 from langchain_core.messages import AIMessage, ToolMessage
 
-from .._approvals import Approval
+from .._approvals import Approval, arguments_to_run, verdict_of
 from .archive import INTERRUPT, RESUME, Entry, place_of
 from .messages import WORD, from_stored, name_of
 from .reader import Reader
@@ -36,6 +36,10 @@ class Ask:
     message: str  # empty if the session lacks the calling message
     name: str = ""  # the approval's call
 
+    @property
+    def order(self) -> tuple[str, int]:
+        return self.checkpoint, self.round
+
     def names(self, approval: Approval) -> bool:
         return approval["call"] == self.name and self.message in ("", approval.get("message"))
 
@@ -57,6 +61,13 @@ def stored_asks(reader: Reader, checkpoints: Iterable[Entry]) -> list[Ask]:
 
 def with_approvals(asks: Iterable[Ask], approvals: Sequence[Approval]) -> dict[Ask, Approval]:
     return {ask: approval for ask in asks for approval in approvals if ask.names(approval)}
+
+
+def changed_before(ask: Ask, asks: Mapping[Ask, Approval]) -> Any:
+    """The arguments that the decision on an earlier question has given to an ask's call, or None."""
+    same = [one for one in asks if ask.tool_call and (one.tool_call, one.message) == (ask.tool_call, ask.message)]
+    changes = [one for one in same if one.order < ask.order and verdict_of(asks[one]) == "change"]
+    return arguments_to_run(asks[max(changes, key=lambda one: one.order)]) if changes else None
 
 
 def paused(reader: Reader) -> list[Entry]:

@@ -12,6 +12,7 @@ from .approvals import has_ended
 from .archive import Entry
 from .asks import (
     Ask,
+    changed_before,
     given_values,
     has_list,
     messages_of,
@@ -70,13 +71,14 @@ def closings(reader: Reader, approvals: Sequence[Approval], values: Mapping[str,
     archive, head = reader.thread.archive, reader.thread.heads("")[0]
     pending = {one.ask.key for one in pending_requests(reader, ())}
     earlier = sorted((archive.checkpoints[place] for place in archive.ancestry([head])), key=lambda one: one["id"])
-    for ask, approval in with_approvals(stored_asks(reader, earlier), approvals).items():
+    asks = with_approvals(stored_asks(reader, earlier), approvals)
+    for ask, approval in asks.items():
         if ask.key in pending:
             continue
         later = _run_after(reader, ask, earlier)
         said = [values[ask.key]] if ask.key in values else given_values(reader, ask)[ask.round : ask.round + 1]
         goes_on = head["id"] in (ask.checkpoint, *(one["id"] for one in later)) and not has_ended(reader, head)
-        closing = _closing(reader, ask, approval, said, later, goes_on)
+        closing = _closing(reader, ask, approval, said, later, goes_on, changed_before(ask, asks))
         yield closing._replace(decision=None) if "decision" in approval else closing
 
 
@@ -91,7 +93,7 @@ def _run_after(reader: Reader, ask: Ask, checkpoints: Sequence[Entry]) -> list[E
 
 
 def _closing(
-    reader: Reader, ask: Ask, approval: Approval, said: list[Any], later: list[Entry], goes_on: bool
+    reader: Reader, ask: Ask, approval: Approval, said: list[Any], later: list[Entry], goes_on: bool, changed: Any
 ) -> Closing:
     given = decision_in(said[0], ask) if said else None
     if given and given.verdict == "change" and given.reason == f"The tool is {approval.get('tool')}.":
@@ -114,6 +116,8 @@ def _closing(
             return Closing(approval, given or Given("approve"), None)
         return Closing(approval, given, unused)
     arguments, result = found
+    if changed is not None and verdict_of(approval) != "change":  # the middleware's edits are not in the state's call
+        arguments = changed
     if result.text.startswith(REFUSED) or result.text.endswith((OFFLINE, BEGUN)):
         return Closing(approval, given, unused)
     if given and given.verdict == "change":

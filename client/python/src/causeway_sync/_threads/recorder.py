@@ -48,8 +48,15 @@ class Recorder:
 
         if lacking:  # first the names, so that whoever gets a decision can find its interrupt
             yield from link.commit(plan, lacking[0].ask.checkpoint)
+        changes = [one for one in known if one["status"] == "decided" and _approvals.verdict_of(one) == "change"]
+        if lacking and changes:
+            yield from link.read_history()
+        checkpoints = link.thread.archive.checkpoints.values()
+        earlier = asks.with_approvals(asks.stored_asks(self.reader(), checkpoints), changes)
         for one in lacking:
-            fields = {"tool": one.tool, "arguments": one.arguments, "question": one.question}
+            changed = asks.changed_before(one.ask, earlier)
+            arguments = one.arguments if changed is None else changed
+            fields = {"tool": one.tool, "arguments": arguments, "question": one.question}
             yield from _approvals.ask(calls, one.ask.name, message=one.ask.message or None, **fields)
         passed = [one for one in known if not any(request.ask.names(one) for request in requests)]
         yield from self._close([one for one in passed if one["status"] != "closed"])
