@@ -136,6 +136,49 @@ def test_calls_of_one_message_have_their_own_verdicts(name: str, form: str) -> N
     till.check_prompts()
 
 
+def test_calls_that_ran_beside_a_refused_one_are_recorded(name: str) -> None:
+    till, chat = Till(), CLIENTS[0].session(name)
+    with served(name, GraphHandler(till.graph("tool", keeper()))):
+        chat.append({"role": "user", "content": "sign:1 sign:2 sign:3"})
+        waiting(name, 3)
+        for call, verdict in ("call-1", "approve"), ("call-2", "refuse"), ("call-3", "approve"):
+            chat.decide(call, verdict)
+        assert [row[2] for row in sorted(record(name), key=str)] == ["ran", "refused", "ran"]
+    assert sorted(till.ran) == ["1", "3"]
+
+
+def test_a_question_during_the_pause_is_answered_after_a_refusal(name: str) -> None:
+    till, chat = Till(), CLIENTS[0].session(name)
+    with served(name, GraphHandler(till.graph("tool", keeper()))):
+        say_and_wait(name, "sign:1")
+        say_and_wait(name, "hello")
+        chat.decide("call-1", "refuse")
+        until(lambda: "answer-to-hello" in [one["id"] for one in chat.messages()])
+    assert ["hello" in [one.text for one in prompt] for prompt in till.prompts] == [False, False, True]
+    till.check_prompts()
+
+
+class CarefulTill(Till):
+    def sign(self, what: str) -> str:
+        """Asks twice."""
+        interrupt("really?")
+        return super().sign(what)
+
+
+@pytest.mark.parametrize("form", ["tool", "batched"])
+def test_a_second_question_shows_the_changed_arguments(name: str, form: str) -> None:
+    till, chat = CarefulTill() if form == "tool" else Till(), CLIENTS[0].session(name)
+    asking = [] if form == "tool" else [HumanInTheLoopMiddleware({"sign": True})]
+    with served(name, GraphHandler(till.agent(keeper(), *asking))):
+        say(name, "sign:1")
+        chat.decide(waiting(name)[0]["call"], "change", what("10"))
+        (second,) = waiting(name)
+        assert second["arguments"] == what("10")
+        chat.decide(second["call"], "approve")
+        assert record(name) == [(what("1"), "change", "ran", what("10")), (what("10"), "approve", "ran", what("10"))]
+    assert till.ran == ["10"]
+
+
 def test_a_decision_answers_no_second_question(name: str) -> None:
     till, chat = Till(), CLIENTS[0].session(name)
     with served(name, GraphHandler(till.agent(keeper(), HumanInTheLoopMiddleware({"sign": True})))):
@@ -345,14 +388,13 @@ async def test_the_agents_sdk_carries_out_a_verdict_once(name: str, decision: An
     ward = Ward(name, DONE)
     await ward.pause()
     assert (await ward.resume(), listed(name)) == (None, ["approval"])
-    assert "Paracetamol" not in str(ward.chat.document()["context"])
+    assert str(ward.chat.history()).count("Paracetamol") == 1
     ward.chat.decide("c1", *decision)
     assert set(await asyncio.gather(ward.resume(), ward.resume())) == {"done", None}
     assert (await ward.resume(), ward.ran) == (None, ran)
     assert record(name) == [({"mg": 4750}, decision[0], *(("ran", {"mg": ran[0]}) if ran else ("refused", None)))]
     _, call, output, _ = await ward.session().get_items()
     assert ("4750" in call["arguments"], told in output["output"]) == (True, True)
-    assert not ward.chat.document()["context"].get("openai_agents")
 
 
 async def test_the_agents_sdk_runs_no_tool_again_after_a_failure(name: str) -> None:
@@ -379,15 +421,24 @@ async def test_the_agents_sdk_drops_a_call_after_a_redaction(name: str) -> None:
     assert (await ward.resume(), ward.ran, record(name)[0][2]) == ("done", [], "dropped")
 
 
-async def test_the_agents_sdk_resumes_no_state_that_was_changed(name: str) -> None:
+async def test_the_agents_sdk_keeps_its_run_out_of_the_context(name: str) -> None:
+    """A customer's token may write the context."""
     ward = Ward(name, DONE)
     await ward.pause()
-    ((run, text),) = ward.chat.document()["context"]["openai_agents"].items()
-    ward.chat.patch({"openai_agents": {run: text.replace('"max_turns": 10', '"max_turns": 11')}})
+    for key in ward.chat.document()["context"]:
+        ward.chat.patch({key: None})
     ward.chat.decide("c1", "approve")
-    assert (await ward.resume(), ward.ran) == (None, [])
-    ward.chat.patch({"openai_agents": {run: text}})
     assert (await ward.resume(), ward.ran) == ("done", [4750])
+    _, call, _, _ = await ward.session().get_items()
+    assert call.keys() <= {"type", "id", "call_id", "name", "arguments", "status"}
+
+
+async def test_the_agents_sdk_drops_a_call_after_a_compaction(name: str) -> None:
+    ward = Ward(name, DONE)
+    await ward.pause()
+    await ward.session().replace_items([{"role": "user", "content": "A summary."}])
+    ward.chat.decide("c1", "approve")
+    assert (await ward.resume(), ward.ran, record(name)[0][2]) == ("done", [], "dropped")
 
 
 async def test_the_agents_sdk_during_a_takeover(name: str) -> None:

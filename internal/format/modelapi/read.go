@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"slices"
+	"strings"
 )
 
 // Stored is a message as its client wrote it.
@@ -103,7 +104,7 @@ func Read(s Stored) Message {
 	switch compaction := s.adaptersCompaction(); {
 	case m.Role == System && more["type"] == nil && !absent(s.Content):
 		m.systemMessage(s.Content, more)
-	case s.Edited: // what an API attached belongs to the content that it gave
+	case s.Edited && !s.isBareCall(more): // what an API attached belongs to the content that it gave
 		m.content(s.Content, from)
 	case compaction != nil:
 		m.item, m.Parts = compaction, []Part{{Kind: Other}}
@@ -153,6 +154,11 @@ func answerOf(s *Stored, more map[string]json.RawMessage) API {
 		return Responses
 	}
 	return Anthropic
+}
+
+// isBareCall reports whether a message is a call item without a content. An edit has then changed only its metadata.
+func (s *Stored) isBareCall(more map[string]json.RawMessage) bool {
+	return absent(s.Content) && strings.HasSuffix(str(more["type"]), "_call")
 }
 
 // isCompletion reports whether a message of the assistant has a member that only answers of chat completions have.

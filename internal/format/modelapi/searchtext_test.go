@@ -106,6 +106,15 @@ func TestSearchTextIsThatOfTheEdit(t *testing.T) {
 	}
 }
 
+func TestCallOutlastsAnEditOfItsMetadata(t *testing.T) {
+	t.Parallel()
+	more := []byte(`{"type":"function_call","call_id":"c","arguments":"{}"}`)
+	m := Read(Stored{ID: "m", Role: Assistant, Name: "order", Content: []byte("null"), More: more, Edited: true})
+	if len(m.Calls) != 1 || m.Calls[0].Name != "order" {
+		t.Errorf("the calls are %v, want that of order", m.Calls)
+	}
+}
+
 func FuzzSearchText(f *testing.F) {
 	for _, c := range searchCases() {
 		f.Add(c[0])

@@ -21,11 +21,12 @@ from ._both import Both
 from ._core import Steps
 from ._errors import CausewayError, Problem
 from ._homes import MISSING, Home
+from ._session import SessionCalls
 from ._takeover import moment, taken_over
 from ._turn import is_serving
 from ._types import Tool
 
-KEY = "openai_agents"  # in the context: the paused runs, by their hashes
+KEY = "paused_run"  # in the metadata of the last calling message, which a customer's token cannot edit
 OUTDATED = "This call was not run, because messages were removed from the conversation while it waited."
 UNUSED = "unused"  # the result of a claim under which nothing has run
 
@@ -40,8 +41,7 @@ class _Silenced(Exception):
 class Paused:
     """A run whose approvals are all decided."""
 
-    name: str
-    state: Any
+    state: Any  # None if its message was removed
     approvals: dict[str, Approval]  # by the id of the call
     silenced: bool
 
@@ -71,14 +71,20 @@ class Runs:
         ids = [_call_of(item) for item in result.interruptions]
         run = json.dumps({"calls": ids, "state": with_references(whole, items)})
         name = _name_of(run)
+        callers = [id for id, item in items if item.get("type", "").endswith(("_call", "_approval_request"))]
+        if not callers:
+            raise ValueError("the session lacks the call that needs an approval: give this session to the run")
+        holder = _find(items, ids[-1])[0] or callers[-1]  # the call of an agent that runs as a tool is not stored
         # The state comes first, so that whoever gets a decision can resume.
-        yield from calls.ask("PATCH", "context", body={KEY: {name: run}})
+        stored: dict[str, Any] = yield from calls.ask("GET", "messages", holder)
+        yield from calls.edit_message(holder, stored.get("content"), {**(stored.get("metadata") or {}), KEY: run})
+        question = {"run": name, "message": holder}
         approvals = []
         for call, item in zip(ids, result.interruptions, strict=True):
             message, _ = _find(items, call)
             fields = {"tool": item.name, "arguments": _arguments_of(item), "message": message}
             named = call if message else f"{call}.{name}"
-            approvals.append((yield from _approvals.ask(calls, named, question={"run": name}, **fields)))
+            approvals.append((yield from _approvals.ask(calls, named, question=question, **fields)))
         return approvals
 
     async def resume(
@@ -109,11 +115,11 @@ class Runs:
             with suppress(CausewayError):  # the claim then lapses after `patience`
                 await run(self._complete(tool, "failed"))
             raise
-        await run(self._close(paused))
+        await run(self._close(paused, outdated=not state and not begun))
         return result
 
     def _decided(self) -> Steps[Paused | None]:
-        """The first run that can go on. It removes the runs whose approvals are closed."""
+        """The first run that can go on."""
         calls = yield from self.home.locate()
         try:
             document = yield from calls.document()
@@ -121,19 +127,18 @@ class Runs:
             if problem.code in MISSING:
                 return None
             raise
-        runs = stored if isinstance(stored := document["context"].get(KEY), dict) else {}
-        known = (yield from _approvals.read(calls, open=False)) if runs else []
-        for name, text in runs.items():
-            # HAZARD: a customer may write the context, but no approval. A run counts only if approvals have its hash.
-            own = {one["call"].removesuffix(f".{name}"): one for one in known if one.get("question") == {"run": name}}
-            if not own or not isinstance(text, str) or _name_of(text) != name:
+        pending = (yield from _approvals.read_if_kept(calls, open=True)) or []
+        decided = [one["question"] for one in pending if "decision" in one and _is_of_run(one)]
+        known = (yield from _approvals.read(calls, open=False)) if decided else []
+        for question in decided:
+            name = question["run"]
+            own = {one["call"].removesuffix(f".{name}"): one for one in known if one.get("question") == question}
+            if any(one["status"] == "waiting" for one in own.values()):
                 continue
-            run, statuses = json.loads(text), {one["status"] for one in own.values()}
-            if own.keys() != set(run["calls"]) or "waiting" in statuses:
-                continue
-            if "decided" in statuses:
-                return Paused(name, run["state"], own, bool(taken_over(document)))
-            yield from calls.ask("PATCH", "context", body={KEY: {name: None}})
+            text = (yield from _metadata_of(calls, question["message"])).get(KEY, "")
+            run: Any = json.loads(text) if _name_of(text) == name else {"calls": own, "state": None}
+            if own.keys() == set(run["calls"]):
+                return Paused(run["state"], own, bool(taken_over(document)))
         return None
 
     def _read_again(self, paused: Paused) -> Steps[Paused]:
@@ -145,7 +150,7 @@ class Runs:
     async def _state_of(self, agent: Agent[Any], paused: Paused, context: Any) -> RunState[Any, Any] | None:
         """The SDK's state with the decisions, or None if the conversation of the run is gone."""
         items, _ = await self.both.run_async(self.read())
-        if any(one["status"] == "closed" for one in paused.approvals.values()):
+        if not paused.state or any(one["status"] == "closed" for one in paused.approvals.values()):
             return None
         try:
             stored = restored(paused.state, items, _changes(paused))
@@ -230,17 +235,32 @@ class Runs:
         finally:
             self.changes = {}
 
-    def _close(self, paused: Paused) -> Steps[None]:
+    def _close(self, paused: Paused, outdated: bool) -> Steps[None]:
         calls, (items, _) = (yield from self.home.locate()), (yield from self.read())
         for call, approval in paused.approvals.items():
             output = str(_find(items, call, approval.get("message"))[1])
-            not_run = approval["status"] == "closed" or output.endswith((BEGUN, OUTDATED, UNSUPPORTED))
+            not_run = outdated or approval["status"] == "closed" or output.endswith((BEGUN, OUTDATED, UNSUPPORTED))
             state: State = "refused" if verdict_of(approval) == "refuse" else "dropped" if not_run else "ran"
             arguments = _approvals.arguments_to_run(approval) if state == "ran" else None
             yield from _approvals.close(
                 calls, approval["call"], state, arguments=arguments, message=approval.get("message")
             )
-        yield from calls.ask("PATCH", "context", body={KEY: {paused.name: None}})
+
+
+def _is_of_run(approval: Approval) -> bool:
+    question = approval.get("question")
+    return isinstance(question, dict) and question.keys() == {"run", "message"}
+
+
+def _metadata_of(calls: SessionCalls, message: str) -> Steps[dict[str, Any]]:
+    """It is empty if the message was removed."""
+    try:
+        stored: dict[str, Any] = yield from calls.ask("GET", "messages", message)
+    except Problem as problem:
+        if problem.code != "message_not_found":
+            raise
+        return {}
+    return stored.get("metadata") or {}
 
 
 def _name_of(run: str) -> str:

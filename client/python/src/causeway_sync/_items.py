@@ -107,6 +107,8 @@ def own_item(message: Mapping[str, Any]) -> dict[str, Any]:
         del found["id"]
     if found.get("type", "message") != "message":
         del found["role"]
+        if "edited_at" in message and found.get("content") is None:  # an edit of the metadata must give a content
+            found.pop("content", None)
     return found
 
 
