@@ -92,7 +92,7 @@ func TestExitCodes(t *testing.T) {
 		{"session get --node " + url, 2, "argument is missing"},
 		{"session get a --node 127.0.0.1:7101", 2, "http://HOST:PORT"},
 		{"session tail a -n 0 --node " + url, 2, "1 to 1000"},
-		{"export --format csv --node " + url, 2, "want causeway or openai"},
+		{"export --format xml --node " + url, 2, "want causeway, openai, csv or rows"},
 		{"session transition a b --node " + url, 1, "invalid_body"},
 		{"status --node " + url, 0, "attached to core-1"},
 		{"status --json --node " + url, 0, `"role":"edge"`},
