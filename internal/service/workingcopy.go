@@ -275,7 +275,8 @@ func (g *Guard) latestTurns(ctx context.Context, space, id string) (turns [][]qu
 	ctx = WithAsStored(WithMarks(ctx, 0))
 	msgs, _, err := g.node.Messages(ctx, space, id, q)
 	for errors.Is(err, session.ErrHistoryAway) && q.Limit > 0 { // the earlier messages are only at the core
-		if q.Limit /= 2; q.Limit == 0 {
+		q.Limit /= 2
+		if q.Limit == 0 {
 			return nil, nil
 		}
 		msgs, _, err = g.node.Messages(ctx, space, id, q)

@@ -21,10 +21,12 @@ func frameworkFile(kind string, p map[string]json.RawMessage) *File {
 	case f.Type != "" && str(p["source_type"]) != "text":
 		f.Data = value
 	}
-	if f.Data = standardBase64(f.Data); f.Data == "" && f.URL == "" {
+	f.Data = standardBase64(f.Data)
+	if f.Data == "" && f.URL == "" {
 		return nil
 	}
-	if f.Kind = kindOf(f.Type); strings.HasSuffix(kind, "image") {
+	f.Kind = kindOf(f.Type)
+	if strings.HasSuffix(kind, "image") {
 		f.Kind = "image"
 	}
 	return &f
