@@ -314,13 +314,14 @@ func TestChrony(t *testing.T) {
 		}
 		<-done
 	})
-	c := source.Chrony{Address: conn.LocalAddr().String()}
+	now := source.System()
+	c := source.Chrony{Address: conn.LocalAddr().String(), Read: func() clocksync.Reading { return now }}
 	s, err := c.Ask(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
-	off := time.Duration(s.Time-clocksync.NanosOf(time.Now())) - 250*time.Millisecond
-	if off.Abs() > 20*time.Millisecond || s.RootDelay.Round(time.Microsecond) != 4*time.Millisecond ||
+	off := time.Duration(s.Time-now.Wall) - 250*time.Millisecond
+	if off.Abs() > time.Microsecond || s.RootDelay.Round(time.Microsecond) != 4*time.Millisecond ||
 		s.RootDispersion.Round(time.Microsecond) != time.Millisecond || s.Stratum != 3 || !s.Agreed {
 		t.Errorf("%+v, off by %v", s, off)
 	}
