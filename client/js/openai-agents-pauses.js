@@ -3,7 +3,7 @@
 // The RunState is in the metadata of the last calling message, which a customer's token cannot edit. The state refers to
 // the items of the session and holds no copies, so that a redaction leaves no words in it.
 
-import { RunContext, RunState, UserError, run } from "@openai/agents-core";
+import * as sdk from "@openai/agents-core"; // a program that pauses no run needs none of these names
 import { PATIENCE, UNKNOWN, UNSUPPORTED, allowedArguments, approvalsOf, asDecided, conclude, isRefused, refusalOf, sameCall } from "./approvals.js";
 import { claimDecided } from "./call-claims.js";
 import { takenOver } from "./causeway.js";
@@ -74,7 +74,7 @@ export async function pause(history, result) {
   const { session, canonical } = history, { interruptions = [] } = result;
   if (!interruptions.length && !Object.keys(result.runContext.toJSON().approvals).length) return [];
   const items = await history.items(), calls = items.filter(({ item }) => isCall(item)), open = await approvalsOf(session, true);
-  if (interruptions.length && !calls.length) throw new UserError("the session lacks the call that needs an approval: give this session to the run");
+  if (interruptions.length && !calls.length) throw new sdk.UserError("the session lacks the call that needs an approval: give this session to the run");
   if (!open) {
     if (interruptions.length) console.warn(`causeway: the node keeps no approvals, so the run of session ${session.id} is not stored`);
     return [];
@@ -150,10 +150,10 @@ async function approvalsIn(session, { calls }) {
 }
 
 /** @param {History} history @param {any} agent @param {any} paused @param {Approval[]} listed @param {Record<string, any>} given */
-async function resumeRun(history, agent, paused, listed, { claim = [], patience = PATIENCE, runner = { run }, context, ...options }) {
+async function resumeRun(history, agent, paused, listed, { claim = [], patience = PATIENCE, runner = { run: sdk.run }, context, ...options }) {
   const { session } = history, items = await history.items();
-  if (options.stream) throw new UserError("resume cannot stream");
-  if (paused.hasContext && context === undefined) throw new UserError("the paused run had a context, which is not stored: give it to resume");
+  if (options.stream) throw new sdk.UserError("resume cannot stream");
+  if (paused.hasContext && context === undefined) throw new sdk.UserError("the paused run had a context, which is not stored: give it to resume");
   const close = async (approvals, endOf) => {
     for (const approval of approvals.filter(({ outcome }) => !outcome)) await conclude(session, approval, endOf(approval));
   };
@@ -224,6 +224,6 @@ function stateOf(agent, paused, items, approvals, context) {
     return value.$stored ? item : undefined;
   };
   const text = JSON.stringify(mapStates(paused.state, (one) => mapObjects(one, restore)));
-  if (context === undefined) return RunState.fromString(agent, text);
-  return RunState.fromStringWithContext(agent, text, context instanceof RunContext ? context : new RunContext(context));
+  if (context === undefined) return sdk.RunState.fromString(agent, text);
+  return sdk.RunState.fromStringWithContext(agent, text, context instanceof sdk.RunContext ? context : new sdk.RunContext(context));
 }
