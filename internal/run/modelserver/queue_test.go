@@ -262,6 +262,31 @@ func TestLineBehindAHangingCallEndsWithItsSilence(t *testing.T) {
 	})
 }
 
+func TestTurnsInTheServersOwnLineReturnToTheCloud(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		s := newSlotServer(1, 8192, 200)
+		s.step = 100 * time.Millisecond
+		p := s.open(t, slotCloud, slotSite)
+		p.checked(p.all()[0], errDeadLink)
+		var all sync.WaitGroup
+		for range 200 {
+			all.Go(func() {
+				if _, err := p.Respond(t.Context(), request(t, `{}`), discard); err != nil {
+					t.Error(err)
+				}
+			})
+		}
+		synctest.Wait()
+		p.checked(p.all()[0], nil)
+		began := time.Now()
+		all.Wait()
+		if waited := time.Since(began); waited > 10*time.Second {
+			t.Errorf("the last turn ended %v after the cloud was back", waited)
+		}
+	})
+}
+
 func TestWaitingTurnDoesNotCallAServerThatHasJustGoneDown(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {

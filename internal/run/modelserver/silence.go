@@ -49,7 +49,7 @@ func (p *Pool) awaitSilence(ctx context.Context, x *exchange, bodyBytes int) err
 	defer tick.Stop()
 	since := time.Now()
 	uploaded := since.Add(uploadTime(bodyBytes)) // a ping would wait behind the upload
-	heardAt := since
+	heardAt, outputAt := since, since // since also moves while the call waits behind other turns
 	var heard, outputs int64
 	probed := false
 	for {
@@ -62,7 +62,7 @@ func (p *Pool) awaitSilence(ctx context.Context, x *exchange, bodyBytes int) err
 			heard, heardAt = now, time.Now()
 		}
 		if now := x.outputs.Load(); now != outputs {
-			outputs, since, probed = now, time.Now(), false
+			outputs, since, outputAt, probed = now, time.Now(), time.Now(), false
 			continue
 		}
 		if x.waitsInLine() && x.sinceOutput() < time.Since(since) {
@@ -72,7 +72,7 @@ func (p *Pool) awaitSilence(ctx context.Context, x *exchange, bodyBytes int) err
 		if silent >= limit {
 			return silentFor(limit)
 		}
-		if silent >= quiet && p.anyUp(x.earlier) && x.settled.CompareAndSwap(false, true) {
+		if time.Since(outputAt) >= quiet && p.anyUp(x.earlier) && x.settled.CompareAndSwap(false, true) {
 			return errEarlierIsBack
 		}
 		if !x.hurried || x.Silence != 0 || heard == 0 && time.Now().Before(uploaded) {
