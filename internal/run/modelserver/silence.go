@@ -49,7 +49,7 @@ func (p *Pool) awaitSilence(ctx context.Context, x *exchange, bodyBytes int) err
 	defer tick.Stop()
 	since := time.Now()
 	uploaded := since.Add(uploadTime(bodyBytes)) // a ping would wait behind the upload
-	heardAt, outputAt := since, since // since also moves while the call waits behind other turns
+	heardAt, outputAt := since, since            // since also moves while the call waits behind other turns
 	var heard, outputs int64
 	probed := false
 	for {
