@@ -115,7 +115,7 @@ func (g *Guard) updateCopies(ctx context.Context, cmd *session.Command) (err err
 		}
 	case session.OpenSession, session.Move, session.PatchContext, session.AdjustContext, session.EditText, session.ClaimTool,
 		session.CompleteTool, session.Import, session.ExpireSession, session.ClearLate, session.CarryLate, session.Checkpoint,
-		session.EraseLabel, session.EraseDue:
+		session.EraseLabel, session.EraseDue, session.RecordApproval:
 	}
 	if len(from.chains)+len(from.fallbacks) > 0 {
 		err = g.adoptSources(ctx, cmd, &from)
