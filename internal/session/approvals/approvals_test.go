@@ -328,7 +328,8 @@ func (c *counting) Get(key []byte) ([]byte, error) {
 func (c *counting) Scan(prefix, from []byte, reverse bool) iter.Seq2[session.Entry, error] {
 	return func(yield func(session.Entry, error) bool) {
 		for e, err := range c.Reader.Scan(prefix, from, reverse) {
-			if c.scanned++; !yield(e, err) {
+			c.scanned++
+			if !yield(e, err) {
 				return
 			}
 		}
