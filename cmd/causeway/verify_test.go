@@ -74,6 +74,11 @@ func startReplica(t testing.TB, name string) *replicaNode {
 			t.Error(err)
 		}
 	})
+	// A new node writes by itself, also to the sessions that it finds, until its last migration has finished.
+	within(t, "the migrations have finished", func() bool {
+		finished, err := storeread.Value(n.View, migrate.Finished)
+		return finished && err == nil
+	})
 	return &replicaNode{n, t, api.URL, dir, link}
 }
 
@@ -298,12 +303,6 @@ func TestVerifyLagging(t *testing.T) {
 			sum += s.Store.Commits
 		}
 		return sum
-	}
-	for _, n := range []*replicaNode{edge, other} { // a new node writes by itself until its last migration has finished
-		within(t, "the migrations have finished", func() bool {
-			done, err := storeread.Value(n.View, migrate.Finished)
-			return done && err == nil
-		})
 	}
 	was := commits()
 	got := verify(t, 1, "--node", edge.url, "--with", other.url)
