@@ -36,8 +36,8 @@ func Space(shop int) string { return fmt.Sprintf("store-%04d", shop) }
 // earlierCore is the origin of the checkpoints.
 const earlierCore = "earlier-core~aaaaaaaa"
 
-// Fill gives each of the shops a space with one ended feed for each start, and the checkpoints that cover those feeds. The data
-// directory is that of a stopped core node without encryption. The node must have run once, and must not hold these spaces.
+// Fill gives each of the shops a space with one ended feed for each start, and a checkpoint. The data directory is that of a
+// stopped core node without encryption. The node must have run once, and must not hold these spaces.
 func Fill(dataDir string, shops, starts int) error {
 	s, err := store.Open(store.CoreOptions(filepath.Join(dataDir, inventory.CoreStore)))
 	if err != nil {
@@ -47,10 +47,7 @@ func Fill(dataDir string, shops, starts int) error {
 	for first := 0; first < shops && err == nil; first += step {
 		err = s.Prepare(func(tx session.Tx) error {
 			for shop := first; shop < min(first+step, shops); shop++ {
-				if err := PutShop(tx, shop, starts); err != nil {
-					return err
-				}
-				if err := putCheckpoints(tx, Space(shop)); err != nil {
+				if err := ageShop(tx, shop, starts); err != nil {
 					return err
 				}
 			}
@@ -59,6 +56,21 @@ func Fill(dataDir string, shops, starts int) error {
 	}
 	if err := errors.Join(err, s.Close()); err != nil {
 		return fmt.Errorf("age %s: %w", dataDir, err)
+	}
+	return nil
+}
+
+// ageShop writes the feeds and the checkpoints of one shop. A real core writes a checkpoint after every [session.WideVersion]
+// starts, so the feeds of the last starts are in no checkpoint.
+func ageShop(tx session.Tx, shop, starts int) error {
+	covered := starts - starts%session.WideVersion
+	for _, span := range [][2]int{{0, covered}, {covered, starts}} {
+		if err := putStarts(tx, shop, span[0], span[1]); err != nil {
+			return err
+		}
+		if err := putCheckpoints(tx, Space(shop)); err != nil {
+			return err
+		}
 	}
 	return nil
 }
@@ -85,13 +97,20 @@ func putCheckpoints(tx session.Tx, space string) error {
 }
 
 // PutShop writes the records of one shop, in the layout of protocol/replica.
-func PutShop(tx session.Tx, shop, starts int) error {
+func PutShop(tx session.Tx, shop, starts int) error { return putStarts(tx, shop, 0, starts) }
+
+// putStarts adds the feeds of the starts [from, to) to a shop.
+func putStarts(tx session.Tx, shop, from, to int) error {
 	space := Space(shop)
-	keys := make([][]byte, starts)
-	for start := range keys {
+	totals, err := replica.Count(tx, space)
+	if err != nil {
+		return err
+	}
+	var keys [][]byte
+	for start := from; start < to; start++ {
 		sum := sha256.Sum256(fmt.Appendf(nil, "%d %d", shop, start))
 		suffix := strings.ToLower(base32.StdEncoding.EncodeToString(sum[:5]))
-		keys[start] = fmt.Appendf(nil, "f/%s\x00till-%04d~%s", space, shop, suffix)
+		keys = append(keys, fmt.Appendf(nil, "f/%s\x00till-%04d~%s", space, shop, suffix))
 	}
 	slices.SortFunc(keys, bytes.Compare)
 	for _, key := range keys {
@@ -102,6 +121,6 @@ func PutShop(tx session.Tx, shop, starts int) error {
 		}
 	}
 	counters := make([]byte, 24) // ops, waiting ops, sessions
-	binary.BigEndian.PutUint64(counters, uint64(OpsPerFeed*starts))
+	binary.BigEndian.PutUint64(counters, totals.Ops+uint64(OpsPerFeed*len(keys)))
 	return tx.Put([]byte("p/"+space), counters)
 }

@@ -15,7 +15,7 @@ import (
 
 // The package writes the records by itself, so the replica has to judge their layout.
 func TestReplicaReadsWhatFillWrote(t *testing.T) {
-	const shops, starts = 5, 4000
+	const shops, starts = 5, 4010
 	dir := t.TempDir()
 	if err := aged.Fill(dir, shops, starts); err != nil {
 		t.Fatal(err)
@@ -42,6 +42,14 @@ func TestReplicaReadsWhatFillWrote(t *testing.T) {
 		due, err := sweep.Checkpoints(tx, "core-1", sweep.Changed{Space: last}, session.WideVersion, uint64(time.Now().UnixMilli()))
 		if err != nil || len(due) > 0 {
 			t.Errorf("%d checkpoints are due, %v", len(due), err)
+		}
+		held, err := replica.Vector(tx, last)
+		if err != nil {
+			return err
+		}
+		version, err := session.CheckpointsOf(tx, last).Shorten("", held)
+		if want := 1 + starts%session.WideVersion; err != nil || version.Beyond.Len() != want {
+			t.Errorf("%d feeds go beyond the checkpoint, %v, want %d", version.Beyond.Len(), err, want)
 		}
 		totals, err := replica.Count(tx, last)
 		if want := (replica.Totals{Ops: starts*aged.OpsPerFeed + uint64(heads[0].Head.Seq)}); totals != want {

@@ -34,8 +34,8 @@ type agedCore struct {
 	toReady, toIdle time.Duration
 }
 
-// withAgedCore calls do with a core node that is ready and idle, and has an ended feed for each start of each shop.
-func (b *bench) withAgedCore(ctx context.Context, shops, starts int, do func(*agedCore) error) (err error) {
+// withAgedStore calls do with a stopped core node that has an ended feed for each start of each shop.
+func (b *bench) withAgedStore(ctx context.Context, shops, starts int, do func(*agedCore) error) (err error) {
 	dir, err := os.MkdirTemp(b.dir, agedPrefix)
 	if err != nil {
 		return err
@@ -53,7 +53,7 @@ func (b *bench) withAgedCore(ctx context.Context, shops, starts int, do func(*ag
 	if err := aged.Fill(c.node.Data, shops, starts); err != nil {
 		return err
 	}
-	return b.runAged(ctx, c, do)
+	return do(c)
 }
 
 // runAged starts the node, calls do when the node is idle, and stops the node.
@@ -89,11 +89,13 @@ func (c *agedCore) awaitIdle(ctx context.Context) error {
 	})
 }
 
-// onAgedCore returns what measure finds at a new aged core node.
+// onAgedCore returns what measure finds at a new aged core node that is ready and idle.
 func (b *bench) onAgedCore(ctx context.Context, shops, starts int, measure func(*agedCore) ([]sample, error)) (figures []sample, err error) {
-	err = b.withAgedCore(ctx, shops, starts, func(c *agedCore) (err error) {
-		figures, err = measure(c)
-		return err
+	err = b.withAgedStore(ctx, shops, starts, func(c *agedCore) error {
+		return b.runAged(ctx, c, func(c *agedCore) (err error) {
+			figures, err = measure(c)
+			return err
+		})
 	})
 	if err != nil {
 		return nil, fmt.Errorf("%d starts: %w", starts, err)
