@@ -50,6 +50,7 @@ func Draw(seed uint64, shape Shape) *plan.Plan {
 	d.using("time").time()
 	d.using("focus").focus()
 	d.using("site").site()
+	d.using("age").age()
 	d.dropTypists()
 	d.using("retention").retention()
 	d.using("grace").grace()

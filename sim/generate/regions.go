@@ -43,6 +43,7 @@ func drawRegions(seed uint64, shape Shape) *plan.Plan {
 	if lost == "" && d.oneIn(6) {
 		d.moveInCut(names, cores)
 	}
+	d.using("age").age()
 	if seed > lastPlainRegionSeed {
 		if d.using("returns"); lost == "" && d.oneIn(2) {
 			d.removedReturns(names, cores)
