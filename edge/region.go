@@ -211,7 +211,8 @@ func (r *regions) survey(ctx context.Context) {
 }
 
 func (r *regions) situation() region.Situation {
-	s := region.Situation{Map: r.id.own.Map(), Now: time.Since(r.id.started), Spaces: r.named(), Roams: r.id.own.Rights().Everything()}
+	rights := r.id.own.Rights()
+	s := region.Situation{Map: r.id.own.Map(), Now: time.Since(r.id.started), Spaces: r.named(), Roams: rights.Everything(), Writes: rights.Writes}
 	r.id.link.sync.Situation(&s)
 	s.Unsent = append(s.Unsent, r.id.node.Files().SpacesWaiting()...)
 	return s

@@ -21,7 +21,8 @@ func (n *node) startChoosing() {
 func (n *node) tellRegion() { n.stepEdge(uplink.InRegion(n.placed, n.area.name, n.who.Region)) }
 
 func (n *node) situation() region.Situation {
-	s := region.Situation{Map: n.placed, Now: time.Duration(n.instant()), Spaces: namedSpaces(&n.plan), Roams: n.who.Everything()}
+	s := region.Situation{Map: n.placed, Now: time.Duration(n.instant()), Spaces: namedSpaces(&n.plan), Roams: n.who.Everything(),
+		Writes: n.who.Writes}
 	n.half.loop.Situation(&s)
 	for _, f := range n.files.disk {
 		if f.waits {

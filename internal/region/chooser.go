@@ -21,6 +21,8 @@ type Situation struct {
 	// Spaces are those that the edge carries by name. With Roams it may use other spaces too.
 	Spaces []string
 	Roams  bool
+	// Writes reports whether the edge's certificate lets it write to a space, or with "*" to all spaces.
+	Writes func(space string) bool
 	// Working says that the edge is attached to a core node that reaches a majority of its region.
 	Working bool
 	// Unsent lists the spaces in which the edge has writes or files that no region has taken.
@@ -113,12 +115,12 @@ func (c *Chooser) Choose(s Situation, ready, restored []string) bool {
 	return false
 }
 
-// useful reports whether a region admits any space of the edge.
+// useful reports whether a region admits a space that the edge writes or, if it writes none, reads. A region that holds only
+// what all edges read could save none of their writes, and would have to take the whole fleet.
 func (c *Chooser) useful(s Situation, region string) bool {
+	readsOnly := !s.Writes("*") && !slices.ContainsFunc(s.Spaces, s.Writes)
+	helps := func(space string) bool { return (readsOnly || s.Writes(space)) && s.Map.Admits(region, c.Issuer, space) }
 	usual, _ := s.Map.Usual(c.Issuer, s.Spaces)
-	shared := func(r Rule) bool {
-		return s.Map.Admits(region, c.Issuer, r.Pattern) && s.Map.Serves(usual, r.Pattern)
-	}
-	return slices.ContainsFunc(s.Spaces, func(space string) bool { return s.Map.Admits(region, c.Issuer, space) }) ||
-		s.Roams && slices.ContainsFunc(s.Map.Rules, shared)
+	shared := func(r Rule) bool { return helps(r.Pattern) && s.Map.Serves(usual, r.Pattern) }
+	return slices.ContainsFunc(s.Spaces, helps) || s.Roams && slices.ContainsFunc(s.Map.Rules, shared)
 }
