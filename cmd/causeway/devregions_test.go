@@ -87,7 +87,7 @@ func TestRegionsInPages(t *testing.T) {
 	ann.presses("eu-us is linked")
 	ann.sees("eu-us is cut off", "the other region gets your messages later")
 	ann.writes("Anybody there?")
-	o.sees("Region us is away.", "1 change")
+	o.sees("Region us is away.", "1 change", "so its edges are")
 	o.looksRight("apart")
 
 	ann.presses("eu is up")
@@ -99,7 +99,7 @@ func TestRegionsInPages(t *testing.T) {
 
 	ann.presses("eu is away")
 	ann.presses("eu-us is cut off")
-	o.sees("linked", "cut off, or in another region")
+	o.sees("linked", "All 2 edges are attached.", "in region us")
 	o.seesNo("Region us is away.")
 	o.looksRight("healed")
 }

@@ -66,11 +66,13 @@ func shareRegions(t *testing.T) sharedRegions {
 	return sharedRegions{t, eu, us, eu.edge("till", "default"), us.edge("desk", "default")}
 }
 
-// regionsShareContent: files, large values and erasures cross.
+// regionsShareContent: files, large values, erasures and the reports of edges cross.
 func regionsShareContent(t *testing.T) {
 	c := shareRegions(t)
 	s := c.till.open("default", "s", "Hello")
 	c.desk.shows(s+"/messages", "Hello")
+	c.eu.shows("/v1/cluster/overview?region=us", `"matching":1,`).is(200, `"node":"desk"`)
+	c.us.shows("/v1/cluster", `"node":"till"`).is(200, `"node":"desk"`)
 	scan, photo := c.till.attach(s, "a scan"), c.desk.attach(s, "a photo")
 	c.us.shows(s+"/files", scan) // although nobody has asked for it
 	c.eu.shows(s+"/files", photo)

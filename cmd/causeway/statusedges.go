@@ -42,7 +42,11 @@ func printEdgeTable(out io.Writer, edges []service.EdgeStatus) error {
 		return nil
 	}
 	fmt.Fprintln(out)
-	t := newTable(out, "EDGE", "SITE", "VERSION", "HEARD", "BACKLOG", "SINCE", "UNSENT FILES", "SESSIONS", "FREE", "STATE", "DEGRADED", "SYNC")
+	head := []string{"EDGE", "SITE", "VERSION", "HEARD", "BACKLOG", "SINCE", "UNSENT FILES", "SESSIONS", "FREE", "STATE", "DEGRADED", "SYNC", "REGION"}
+	if edges[0].Region == "" {
+		head = head[:len(head)-1]
+	}
+	t := newTable(out, head...)
 	for _, e := range edges {
 		since := "-"
 		if e.BacklogSince != nil {
@@ -52,9 +56,13 @@ func printEdgeTable(out io.Writer, edges []service.EdgeStatus) error {
 		for _, d := range e.Degraded {
 			modes = append(modes, d.Name)
 		}
-		t.row(e.Node, orDash(e.Site), orDash(e.Version), howLong(time.Since(e.Contact)), reported(fmt.Sprint(e.Backlog), e.Stale), since,
-			reported(fmt.Sprint(e.Files), e.Stale), fmt.Sprint(e.Sessions), fmt.Sprintf("%.1f GB", float64(e.BytesFree)/1e9),
-			e.State, reported(orDash(strings.Join(modes, ", ")), e.Stale), describeSync(&e))
+		sessions, free, unsure := fmt.Sprint(e.Sessions), fmt.Sprintf("%.1f GB", float64(e.BytesFree)/1e9), e.Stale || e.Withheld
+		if e.Withheld {
+			sessions, free = "unknown", "unknown"
+		}
+		row := []string{e.Node, orDash(e.Site), orDash(e.Version), howLong(time.Since(e.Contact)), reported(fmt.Sprint(e.Backlog), unsure), since,
+			reported(fmt.Sprint(e.Files), unsure), sessions, free, e.State, reported(orDash(strings.Join(modes, ", ")), unsure), describeSync(&e), e.Region}
+		t.row(row[:len(head)]...)
 	}
 	return t.flush()
 }

@@ -27,6 +27,7 @@ type clusterView struct {
 	Members []service.Member     `json:"members"`
 	Edges   []service.EdgeStatus `json:"edges"`
 	Unheard int                  `json:"unheard"`
+	Gaps    []service.EdgeGap    `json:"gaps"`
 }
 
 // askCluster gets all edges.
@@ -61,6 +62,7 @@ func bindSelection(fs *flag.FlagSet, q *fleetview.Query) {
 	fs.StringVar(&q.Release, "release", "", "`VERSION` list only the edges that run this release")
 	fs.StringVar(&q.Model, "model", "", "`NAME` list only the edges at which this model answers")
 	fs.StringVar(&q.Mode, "mode", "", "`NAME` list only the edges in this degraded mode")
+	fs.StringVar(&q.Region, "region", "", "`NAME` list only the edges in this region")
 	fs.StringVar(&q.Search, "search", "", "`WORDS` list only the edges that have this in their name or site")
 }
 
@@ -82,10 +84,21 @@ func showSelection(ctx context.Context, c *client.Client, q fleetview.Query, asJ
 	}
 	v := fleetview.Select(cluster.Edges, q)
 	if asJSON {
-		return printJSON(out, &v)
+		return printJSON(out, &struct {
+			fleetview.View
+			Gaps []service.EdgeGap `json:"gaps,omitempty"`
+		}{v, cluster.Gaps})
 	}
 	fmt.Fprintf(out, "%d of %s\n", v.Matching, plural(v.Total, "edge"))
+	printGaps(out, cluster.Gaps)
 	return printEdges(out, v.Edges)
+}
+
+// printGaps names the regions whose edges are missing or old.
+func printGaps(out io.Writer, gaps []service.EdgeGap) {
+	for _, gap := range gaps {
+		fmt.Fprintf(out, "\nregion %s %s\n", plain(gap.Region), plain(gap.Detail))
+	}
 }
 
 // printFleet prints the counts of a large fleet, and its worst edges.
@@ -100,6 +113,7 @@ func printFleet(out io.Writer, v *fleetview.View, unheard int) error {
 		fmt.Fprintf(w, "no report\t%d more have joined; see causeway cluster nodes\n", unheard)
 	}
 	printCounts(w, "condition", v.Conditions, len(v.Conditions))
+	printCounts(w, "region", v.Regions, len(v.Regions))
 	printCounts(w, "release", v.Releases, shownCounts)
 	printCounts(w, "model", v.Models, shownCounts)
 	printCounts(w, "mode", v.Modes, shownCounts)

@@ -55,7 +55,7 @@ type CoreRole interface {
 	// CompactStreams is [compaction.Options.Streams].
 	CompactStreams(context.Context) error
 
-	// Edges returns the latest report of each edge, in all regions.
+	// Edges returns the latest report of each edge, in all regions, by name.
 	Edges() []service.EdgeStatus
 	// EdgesUsing returns those of some edges that may write to one of the spaces.
 	EdgesUsing(edges []service.EdgeStatus, spaces []string) []service.EdgeStatus

@@ -82,6 +82,16 @@ type Host interface {
 // WithBrief returns a context for which [Brief] is true.
 func WithBrief(ctx context.Context) context.Context { return context.WithValue(ctx, briefKey{}, true) }
 
+type allEdgesKey struct{}
+
+// WithAllEdges returns a context in which [Status.Edges] has the edges of all regions.
+func WithAllEdges(ctx context.Context) context.Context {
+	return context.WithValue(ctx, allEdgesKey{}, true)
+}
+
+// AllEdges reports whether a context comes from [WithAllEdges].
+func AllEdges(ctx context.Context) bool { return ctx.Value(allEdgesKey{}) != nil }
+
 type feedKey struct{}
 
 // WithFeed returns a context in which [Service.Changes] reads for the change feed with a name. The feed also gets the

@@ -6,6 +6,9 @@ import (
 	"time"
 )
 
+// EdgeFreshFor is how long after the last contact a report counts as the present state. By default an idle edge speaks every 30 s.
+const EdgeFreshFor = 45 * time.Second
+
 // The values of [EdgeStatus.State].
 const (
 	EdgeConnected = "connected"

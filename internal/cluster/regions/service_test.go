@@ -4,7 +4,6 @@ import (
 	"context"
 	"crypto/rand"
 	"errors"
-	"fmt"
 	"log/slog"
 	"slices"
 	"testing"
@@ -128,25 +127,6 @@ func TestAnswersFollowThePlacement(t *testing.T) {
 	} {
 		if !errors.Is(err, trust.ErrForbidden) {
 			t.Errorf("%s: %v, want it to be forbidden", what, err)
-		}
-	}
-}
-
-func TestEdgesAreListedInPagesWithoutPinnedSpaces(t *testing.T) {
-	t.Parallel()
-	s, edges := newService(t), make([]service.EdgeStatus, pageUses+1)
-	for i := range edges {
-		edges[i] = service.EdgeStatus{Node: fmt.Sprintf("till-%04d", i), Rollouts: []service.RolloutUse{{Space: "patients"}, {Space: "shop"}}}
-	}
-	s.cfg.Edges = func() []service.EdgeStatus { return edges }
-	first := s.tellEdges("us", "")
-	last := s.tellEdges("us", first.Next)
-	if len(first.Edges) != pageUses || len(last.Edges) != 1 || last.Next != "" {
-		t.Fatalf("pages of %d and %d edges, then %q", len(first.Edges), len(last.Edges), last.Next)
-	}
-	for i, e := range slices.Concat(first.Edges, last.Edges) {
-		if e.Node != edges[i].Node || len(e.Uses) != 1 || e.Uses[0].Space != "shop" {
-			t.Fatalf("edge %d is listed as %+v", i, e)
 		}
 	}
 }

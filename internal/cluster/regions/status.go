@@ -2,6 +2,7 @@ package regions
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/auth/trust"
@@ -65,6 +66,9 @@ func (s *Service) Report(st *service.Status) {
 	counts := s.lastView().counts
 	st.Region, st.Regions = s.region, s.Status()
 	st.Crossed = &service.CrossedStatus{Received: counts.Received, Twice: counts.Twice, Overruled: counts.Overruled}
+	st.EdgeGaps = slices.DeleteFunc(s.edgeGaps(), func(gap service.EdgeGap) bool {
+		return slices.ContainsFunc(st.Regions, func(r region.Status) bool { return r.Name == gap.Region && r.Nodes == 0 })
+	})
 	if s.Out() {
 		return
 	}

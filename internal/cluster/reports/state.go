@@ -15,9 +15,6 @@ import (
 	"github.com/causeway-sync/causeway/protocol"
 )
 
-// freshFor is how long after the last contact a report counts as the present state. By default an idle edge speaks every 30 s.
-const freshFor = 45 * time.Second
-
 // tooOldFor is how long after a refusal an edge counts as too old. Such an edge tries again about once a minute.
 const tooOldFor = 10 * time.Minute
 
@@ -88,7 +85,7 @@ func (r *Reports) state(name string, attachedHere bool, now time.Time) (state, c
 	switch stalled := moment(r.stalled[name].At); {
 	case now.Sub(r.refused[name]) < tooOldFor && !attachedHere:
 		return service.EdgeTooOld, ""
-	case now.Sub(stalled) < freshFor:
+	case now.Sub(stalled) < service.EdgeFreshFor:
 		return service.EdgeStalled, ""
 	case c.closed:
 		return service.EdgeAway, ""
@@ -124,7 +121,7 @@ func (r *Reports) edge(name string, attachedHere bool, now time.Time) service.Ed
 		Contact: later(c.at, moment(h.At)).UTC(), Backlog: h.Backlog, Files: h.Files, Sessions: h.Sessions, BytesFree: h.BytesFree,
 		Degraded: []service.EdgeMode{}, Rollouts: r.heard[name].Rollouts}
 	e.State, e.Core = r.state(name, attachedHere, now)
-	e.Stale = e.State != service.EdgeStalled && (e.State != service.EdgeConnected || !c.current || now.Sub(e.Contact) >= freshFor)
+	e.Stale = e.State != service.EdgeStalled && (e.State != service.EdgeConnected || !c.current || now.Sub(e.Contact) >= service.EdgeFreshFor)
 	e.Contact = later(e.Contact, r.refused[name]).UTC()
 	if attachedHere {
 		e.Heard = now.UTC()

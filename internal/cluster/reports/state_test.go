@@ -143,7 +143,7 @@ func TestEdgeIsBehind(t *testing.T) {
 	look(30*time.Second, 30*time.Second, map[string]string{"near": "behind", "far": "behind", "files": "behind"})
 	clear(owed)
 	look(35*time.Second, 0, map[string]string{"near": "in_sync", "far": "in_sync", "files": "behind"})
-	if e := r.edge("near", true, start.Add(35*time.Second+freshFor)); e.Sync != "unknown" {
+	if e := r.edge("near", true, start.Add(35*time.Second+service.EdgeFreshFor)); e.Sync != "unknown" {
 		t.Errorf("a silent edge is %s, want unknown", e.Sync)
 	}
 }

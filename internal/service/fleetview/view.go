@@ -21,6 +21,7 @@ type Query struct {
 	Model     string // as [View.Models] names it
 	Mode      string
 	Core      string
+	Region    string
 	Search    string // a part of the name or of the site, in any case
 	Offset    int
 	Limit     int // zero: all
@@ -28,7 +29,7 @@ type Query struct {
 
 // View is the counts of a whole fleet, and some of its edges.
 type View struct {
-	Total      int     `json:"total" doc:"edges of which this core node has a report"`
+	Total      int     `json:"total" doc:"edges of which this core node has a report, in all regions"`
 	Large      bool    `json:"large" doc:"there are too many edges to list them all on a first screen"`
 	Troubled   int     `json:"troubled" doc:"edges whose condition is not well"`
 	Conditions []Count `json:"conditions" doc:"the worst first"`
@@ -36,6 +37,7 @@ type View struct {
 	Models     []Count `json:"models" doc:"the models that get new turns; none: all servers of a model are down; unknown: the report is stale"`
 	Modes      []Count `json:"modes" doc:"degraded modes in the last reports"`
 	Cores      []Count `json:"cores" doc:"the core nodes that edges are attached to"`
+	Regions    []Count `json:"regions,omitempty" doc:"absent if the cluster has one region"`
 
 	Matching int                  `json:"matching" doc:"edges that are selected, on all pages"`
 	Edges    []service.EdgeStatus `json:"edges" doc:"the worst first"`
@@ -59,6 +61,13 @@ func core(e *service.EdgeStatus) []string {
 		return nil
 	}
 	return []string{e.Core}
+}
+
+func region(e *service.EdgeStatus) []string {
+	if e.Region == "" {
+		return nil
+	}
+	return []string{e.Region}
 }
 
 func modes(e *service.EdgeStatus) (names []string) {
@@ -115,7 +124,8 @@ func FirstScreen(edges []service.EdgeStatus) View {
 // Select counts all edges, and returns a page of those that q selects. It does not change edges.
 func Select(edges []service.EdgeStatus, q Query) View {
 	v := View{Total: len(edges), Large: len(edges) > Many, Conditions: CountConditions(edges), Releases: count(edges, release),
-		Models: count(edges, models), Modes: count(edges, modes), Cores: count(edges, core), Edges: []service.EdgeStatus{}}
+		Models: count(edges, models), Modes: count(edges, modes), Cores: count(edges, core), Regions: count(edges, region),
+		Edges: []service.EdgeStatus{}}
 	var selected []*service.EdgeStatus
 	for i := range edges {
 		e := &edges[i]
@@ -142,7 +152,7 @@ func (q *Query) selects(e *service.EdgeStatus) bool {
 	is := func(want string, names aspect) bool { return want == "" || slices.Contains(names(e), want) }
 	has := func(text string) bool { return strings.Contains(strings.ToLower(text), strings.ToLower(q.Search)) }
 	return is(q.Condition, condition) && is(q.Release, release) && is(q.Model, models) && is(q.Mode, modes) && is(q.Core, core) &&
-		(has(e.Node) || has(e.Site))
+		is(q.Region, region) && (has(e.Node) || has(e.Site))
 }
 
 // CountConditions is [View.Conditions]. It leaves out those that no edge is in.

@@ -9,16 +9,17 @@ const FILTERS = {
   model: "model",
   degraded: "degraded mode",
   attached_to: "core node",
+  region: "region",
   search: "name or site",
 };
 const WORDS = { too_old: "too old", stalled: "not syncing", away: "cut off", unknown: "not known" }; // for conditions
 const MEANS = {
   too_old: "These edges run a release that the core refuses. They keep what is written there, and send it after their upgrade.",
   stalled: "These edges reach the core, but do not sync. Their degraded modes say why.",
-  away: "These edges are cut off, switched off, or use another region. They keep what is written there, and send it later.",
+  away: "These edges are cut off or switched off. They keep what is written there, and send it later.",
   behind: "These edges lack something that the core has, and may answer from old data. Their links may be too slow for their spaces.",
   lagging: "These edges are attached, but have writes that have waited for the core for a minute or more.",
-  unknown: "These edges or their core nodes are silent, so it is not known whether they are in sync.",
+  unknown: "These edges, their core nodes or their regions are silent, so it is not known whether they are in sync.",
 };
 
 const number = (n) => n.toLocaleString("en");
@@ -49,7 +50,7 @@ export function conditionOf(edge) {
   const { condition, last_contact_at: contact, degraded } = edge;
   if (condition === "away") return `cut off for ${span(since(contact))}`;
   const modes = degraded.map(({ name }) => name.replaceAll("_", " "));
-  return [behindFor(edge) || (condition !== "degraded" && wordFor(condition)), ...modes].filter(Boolean).join(", ");
+  return [behindFor(edge) || ((condition !== "degraded" || !modes.length) && wordFor(condition)), ...modes].filter(Boolean).join(", ");
 }
 
 /** The search. It keeps the other filters of the open list. */
@@ -67,12 +68,13 @@ export function searchForm(selection = { search: "" }) {
 }
 
 /** The counts of the fleet. Each leads to its list. */
-export function countsSection({ conditions, releases, models, modes }, unheard) {
+export function countsSection({ conditions, regions = [], releases, models, modes }, unheard) {
   return h(
     "section",
     { key: "counts", className: "card", ariaLabel: "Counts" },
     h("dl", { className: "counts" }, [
       counts("condition", conditions, conditions.length),
+      counts("region", regions, regions.length),
       counts("release", releases, SHOWN),
       counts("model", models, SHOWN),
       counts("degraded", modes, SHOWN),

@@ -11,6 +11,9 @@ export function regionsAway(regions) {
   return names.length === 1 ? `Region ${names[0]} is away. ` : `Regions ${names.join(", ")} are away. `;
 }
 
+/** Names the regions whose edges are missing or old. */
+export const gapNotes = (gaps = []) => gaps.map(({ region, detail }) => h("p", { key: `gap ${region}`, className: "warn" }, `Region ${region} ${detail}.`));
+
 export function regionsSection(regions) {
   if (!regions.length) return undefined;
   const head = HEAD.map((name) => h("th", { scope: "col" }, name));

@@ -3,7 +3,7 @@ import { diskSection } from "./disk.js";
 import { behindFor, conditionOf, countsSection, listHead, listOf, moreEdges, PAGE, pages, searchForm, selectionOf, verdict } from "./fleet.js";
 import { incompleteSection } from "./incomplete.js";
 import { modelCell } from "./models.js";
-import { regionsAway, regionsSection } from "./regions.js";
+import { gapNotes, regionsAway, regionsSection } from "./regions.js";
 import { h, moment, plural, prose, since, span } from "./ui.js";
 
 const KEPT = 60; // minutes that are drawn
@@ -66,6 +66,7 @@ export class Sites {
       { degraded: mode } = this.selection;
     return [
       listHead(fleet, this.selection),
+      gapNotes(this.#now.gaps),
       mode && modeCard({ name: mode, nodes: [] }, this.#texts),
       fleet.edges.length > 0 && table(edges.slice(0, fleet.edges.length), this.#pasts, node, ["condition", "model"]),
       pages(fleet, this.selection),
@@ -80,6 +81,7 @@ export class Sites {
     };
     return [
       h("h1", {}, regionsAway(regions), core.quorum ? verdict(fleet) : NO_QUORUM),
+      gapNotes(this.#now.gaps),
       searchForm(),
       countsSection(fleet, unheard),
       modesSection(modesOf(status, [], "core"), this.#texts),
@@ -115,6 +117,7 @@ export class Sites {
     };
     return [
       h("h1", {}, regionsAway(regions), sentence(this.#now), behindSentence(edges)),
+      gapNotes(this.#now.gaps),
       modesSection(modes, this.#texts),
       incompleteSection(this.#now.status),
       regionsSection(regions),
@@ -181,7 +184,10 @@ const modesSection = (modes, texts) =>
 function summary({ status, members, fleet }) {
   const { link, core, role, node, clock } = status;
   const known = new Map(
-    fleet.edges.map((edge) => [edge.node, { ...edge, up: edge.state === "connected", away: edge.last_contact_at }]),
+    fleet.edges.map((edge) => [
+      edge.node,
+      { ...edge, up: edge.state === "connected", away: edge.last_contact_at, abroad: edge.region && edge.region !== status.region },
+    ]),
   );
   if (role === "edge") known.set(node, itself(status, link));
   const cores = new Map(core && [[node, { node, state: "self", ...core }]]);
@@ -243,7 +249,7 @@ function modesOf(status, edges, role) {
   return [...modes.values()];
 }
 
-function sentence({ role, node, core, edges, region, regions }) {
+function sentence({ role, node, core, edges, region }) {
   const cut = edges.filter((edge) => troubleOf(edge) === TROUBLES.away).length,
     all = edges.filter(({ up }) => up !== undefined);
   if (role === "edge") {
@@ -256,7 +262,6 @@ function sentence({ role, node, core, edges, region, regions }) {
   if (!cut && attached < all.length) return `Known to be attached: ${attached} of ${plural(all.length, "edge")}.`;
   if (!cut) return all.length === 1 ? "The only edge is attached." : `All ${all.length} edges are attached.`;
   const some = `${cut} of ${plural(all.length, "edge")} ${cut === 1 ? "is" : "are"} cut off`;
-  if (regions.length > 1) return `${some}, or in another region.`;
   return `${some}. What is written there is kept, and sent later.`;
 }
 
@@ -340,7 +345,7 @@ function table(edges, pasts, self, always = ["link", "model"]) {
   head[1] = always[0];
   const usual = (column) => (always.includes(column) ? "" : "dull");
   const row = (edge) => {
-    const { node, site, up, backlog, lag, clock, version } = edge;
+    const { node, site, region, abroad, up, backlog, lag, clock, version } = edge;
     const cells = [
       large ? conditionOf(edge) : linkOf(edge),
       [line(pasts.get(`${node} backlog`), 10, (n) => plural(n, "change")), " ", waiting(edge, self)],
@@ -349,7 +354,7 @@ function table(edges, pasts, self, always = ["link", "model"]) {
       version,
       ...(withModels ? [modelCell(edge)] : []),
     ];
-    const name = node === self ? node : h("a", { href: `#edge/${encodeURIComponent(node)}` }, node);
+    const name = node === self || abroad ? node : h("a", { href: `#edge/${encodeURIComponent(node)}` }, node); // only its region examines an edge
     const modelDown = edge.models?.some(({ state }) => state === "down");
     const ill = large ? edge.condition !== "well" : up === false || behindFor(edge);
     const late = large ? edge.condition === "lagging" : lag >= 1;
@@ -357,7 +362,7 @@ function table(edges, pasts, self, always = ["link", "model"]) {
     return h(
       "tr",
       { key: node },
-      h("th", { scope: "row" }, name, " ", h("small", {}, site)),
+      h("th", { scope: "row" }, name, " ", h("small", {}, site, abroad && ` in region ${region}`)),
       cells.map((cell, i) => h("td", { "data-name": head[i + 1], className: bad[i] ? "cut" : usual(head[i + 1]) }, cell)),
     );
   };
@@ -389,8 +394,8 @@ function linkOf(edge) {
   return [trouble || edge.core, edge.stale && `, last contact ${silent} ago`, sync && `, ${sync}`];
 }
 
-function waiting({ node, backlog, unsent_files: files, stale, backlog_since: oldest }, self) {
-  if (!backlog && !files) return stale ? "not known" : "nothing";
+function waiting({ node, backlog, unsent_files: files, stale, withheld, backlog_since: oldest }, self) {
+  if (!backlog && !files) return stale || withheld ? "not known" : "nothing";
   const unsent = [backlog && plural(backlog, "change"), files && plural(files, "file")].filter(Boolean).join(", ");
   if (node === self) return backlog ? h("a", { href: "#sessions?pending=true" }, unsent) : unsent;
   return [unsent, stale && " when last heard", oldest && [", oldest ", moment(oldest)]];

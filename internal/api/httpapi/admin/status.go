@@ -30,12 +30,12 @@ func (a *Handlers) status(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (a *Handlers) cluster(w http.ResponseWriter, r *http.Request) error {
-	s, err := a.svc.Status(service.WithBrief(r.Context()))
+	s, err := a.svc.Status(service.WithAllEdges(service.WithBrief(r.Context())))
 	if err != nil {
 		return err
 	}
 	answer := clusterAnswer{Cluster: s.Cluster, Node: s.Node, Role: s.Role, Link: s.Link, Core: s.Core, Members: []service.Member{},
-		Edges: s.Edges}
+		Edges: s.Edges, Gaps: s.EdgeGaps}
 	if q := parse.NewQuery(r); q.OneOf("past", "false", "true") == "false" {
 		dropPasts(answer.Edges)
 	} else if q.Err != nil {
@@ -81,8 +81,9 @@ type clusterAnswer struct {
 	Link    *service.LinkStatus  `json:"link,omitempty"`
 	Core    *service.CoreStatus  `json:"core,omitempty"`
 	Members []service.Member     `json:"members" doc:"all nodes that gossip tells of, this one among them; empty without gossip"`
-	Edges   []service.EdgeStatus `json:"edges,omitempty" doc:"at a core node: how each edge is, those that are away included"`
+	Edges   []service.EdgeStatus `json:"edges,omitempty" doc:"at a core node: how each edge of every region is, those that are away included"`
 	Unheard int                  `json:"unheard,omitempty" doc:"edges that have joined this region, and of which this core node has no report"`
+	Gaps    []service.EdgeGap    `json:"gaps,omitempty" doc:"the regions whose edges are missing, or are listed as they were earlier"`
 	// Refused are messages of gossip that were not believed.
 	Refused map[string]uint64 `json:"gossip_refused,omitempty" doc:"what gossip told and was not believed, by reason"`
 }

@@ -74,6 +74,7 @@ var queryParams = map[string]struct{ kind, doc string }{
 	"model":       {"string", "only edges at which this model answers, as the counts name it"},
 	"degraded":    {"string", "only edges in this degraded mode"},
 	"attached_to": {"string", "only edges that are attached to this core node"},
+	"region":      {"string", "only edges that are in this region, or were there last"},
 	"search":      {"string", "only edges whose name or site contains this text, in any case"},
 	"offset":      {"integer", "how many items come before the page"},
 
