@@ -171,6 +171,9 @@ func decodeHead(key, b []byte) (protocol.Head, error) {
 }
 
 func saveHead(tx session.Tx, f protocol.Feed, h protocol.Head) error {
+	if err := Uncover(tx, f); err != nil {
+		return err
+	}
 	b := binary.BigEndian.AppendUint64(valueBuffer(tx, 8+len(h.Chain)), uint64(h.Seq))
 	return tx.Put(feedKey(f), append(b, h.Chain[:]...))
 }

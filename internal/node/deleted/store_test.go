@@ -45,7 +45,7 @@ func recordsOf(space string, ops int) []string {
 	const moment = "\x00\x00\x01\x00shop\x00" // with what looks like a name
 	keys := []string{"p/" + space, "z/frame/" + space + "\x00o", "v/" + moment + space + "\x00s", "x/" + moment + space + "\x00s",
 		"R/" + moment + space + "\x00s"}
-	for _, letter := range "GHVWabcdefghijlmqrstuwy" {
+	for _, letter := range "BDGHVWabcdefghijlmqrstuwy" {
 		keys = append(keys, string(letter)+"/"+space+"\x00s")
 	}
 	for i := range ops {

@@ -65,6 +65,15 @@ func (f *Feeds) Cut(feeds []protocol.FeedHead) {
 	}
 }
 
+// Forget has all readers drop the heads that a checkpoint has; see [feedheads.Changes.Forget].
+func (f *Feeds) Forget(space string, checkpoint []protocol.OriginHead) {
+	for _, p := range f.all() {
+		p.mu.Lock()
+		p.moved.Forget(space, checkpoint)
+		p.mu.Unlock()
+	}
+}
+
 // Told returns the furthest head of a feed that a reader knows.
 func (f *Feeds) Told(feed protocol.Feed) (head protocol.Head) {
 	f.mu.Lock()

@@ -43,6 +43,16 @@ func (m *Changes) Seed(heads []protocol.FeedHead) {
 	}
 }
 
+// Forget drops the heads of a space that are as in a checkpoint, unless Take has yet to give them.
+func (m *Changes) Forget(space string, checkpoint []protocol.OriginHead) {
+	for _, h := range checkpoint {
+		f := protocol.Feed{Space: space, Origin: h.Origin}
+		if _, moved := m.moved[f]; !moved && m.heads[f] == h.Head {
+			delete(m.heads, f)
+		}
+	}
+}
+
 // Touch has a feed told again although it did not move from h: an op of it that
 // could not be read was repaired ([repair.RestoreOp]), and a core node whose delivery
 // ended there reads on.

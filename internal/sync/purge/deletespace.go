@@ -93,7 +93,7 @@ const DeleteBatch = 1000
 
 // deleteOrder has the first letters of the keys in the order of their removal. The heads of the feeds go last, so that an
 // earlier release that opens the store in between finds the space and deletes it again.
-const deleteOrder = "GHRTVWabcdeghijlmoqrstuvwxyzf"
+const deleteOrder = "BDGHRTVWabcdeghijlmoqrstuvwxyzf"
 
 // Deletion is how far the records of a deleted space are removed. It begins with only Space set, also after a restart.
 type Deletion struct {

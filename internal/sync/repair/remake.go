@@ -61,6 +61,8 @@ var remakes = []struct {
 	{"j/", 4, emptyAgain}, // that an op names files
 	{"r/", 2, emptyAgain}, // that a session has new ops of that kind
 	{"W/", 3, emptyAgain}, // that ops may lack a voucher
+	{"D/", 2, emptyAgain}, // that a feed differs from the baseline
+	{"B/", 2, dropIt},     // the baseline; all feeds differ until the next one
 	{"V/", 2, dropIt},     // a voucher; the core signs again when the ops change
 	{"c/", 3, dropIt},     // second copies of hashes: the ops' records have them too
 	{"i/", 2, newestAgain},

@@ -27,7 +27,7 @@ func ackKey(f protocol.Feed) []byte { return []byte("n/core/" + f.Space + "\x00"
 
 // MarkUnconfirmed records that the core has confirmed nothing of another node's feed. It is called before an uplink starts.
 func MarkUnconfirmed(tx session.Tx, f protocol.Feed) error {
-	return tx.Put(ackKey(f), binary.AppendUvarint(nil, 0))
+	return feedheads.KeepConfirmation(tx, protocol.FeedSeq{Feed: f})
 }
 
 // loadAcks sets Released for the feeds of other nodes that the store holds at the start.
@@ -158,7 +158,7 @@ func (u *Uplink) keepAcks() {
 	for part := range slices.Chunk(changed, ingest.MaxEdgeIngestOps) {
 		keep("what the core has confirmed", func(tx session.Tx) error {
 			for _, a := range part {
-				if err := tx.Put(ackKey(a.Feed), binary.AppendUvarint(nil, uint64(a.Seq))); err != nil {
+				if err := feedheads.KeepConfirmation(tx, a); err != nil {
 					return err
 				}
 			}

@@ -69,6 +69,10 @@ type Store interface {
 	ChangedFeeds() []protocol.FeedHead
 	// Seed says which heads the machine was told at the start.
 	Seed(heads []protocol.FeedHead)
+	// ForgetHeads lets all who watch feeds drop the heads that a checkpoint has.
+	ForgetHeads(space string, checkpoint []protocol.OriginHead)
+	// KeepThen is Keep for a caller that needs the outcome.
+	KeepThen(what string, do func(session.Tx) error, then func(error))
 	// Touch has feeds read again, though they did not move.
 	Touch(feeds []protocol.Feed)
 	// Origin is the origin under which the node writes.

@@ -63,6 +63,7 @@ type Uplink struct {
 	told     KnownHeads
 	unread   []protocol.Feed // feeds that have grown and whose heads are damaged
 	cursors  Cursors
+	rebasing rebasing
 	kept     keptAcks
 	unproven *Cursors // confirmations that wait for an attach; nil if none have to. See noteAcks
 	stores   storeHeads
@@ -138,6 +139,7 @@ func (u *Uplink) Start() error {
 		r := protocol.FeedSeq{Feed: p.Feed, Seq: p.Released}
 		u.host.Released(r)
 		u.host.Acked(r)
+		u.rebasing.add(p.Space)
 		u.inputs = append(u.inputs, p)
 	}
 	u.host.Seed(feedheads.HeadsOf(held))
@@ -227,6 +229,7 @@ func (u *Uplink) noteMoved() {
 	feeds := make([]protocol.Feed, len(moved))
 	for i, h := range moved {
 		feeds[i] = h.Feed
+		u.rebasing.add(h.Space)
 	}
 	u.around("read heads", func(r session.Reader) (damage, err error) {
 		heads, left, damage, err := feedheads.EdgeHeads(r, feeds)
@@ -382,6 +385,7 @@ func (u *Uplink) KeepProgress() {
 // Tick does what is due from time to time, each [KeepEvery].
 func (u *Uplink) Tick() {
 	u.KeepProgress()
+	u.rebaseSpaces()
 	u.Guests.Tick()
 	u.Availability.tick()
 	var unstored []protocol.FeedSeq
