@@ -243,7 +243,8 @@ func (c Config) alone(own *credentials.Set) error {
 	if joined := own != nil && own.Settings.Invitation != "" && own.Settings.Begins == ""; !joined && !bus.RanInCluster(filepath.Join(c.Data, "streams")) {
 		return nil
 	}
-	return &config.FieldError{Path: "nodes", Got: "1", Rule: "how many core nodes there are: this one is not the only one"}
+	return &config.FieldError{Path: "nodes", Got: "1", Rule: "3 or 5, as at the other core nodes: this one is not the only one. " +
+		`If the others are lost for good, see "Continuing with one core node" in docs/operate/backup.md`}
 }
 
 // named is how many core nodes the configuration names, this one included.

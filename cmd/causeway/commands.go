@@ -407,8 +407,8 @@ func clusterRecoveryCommands() commandGroup {
 	}, {
 		name: "recover", run: clusterRecover, summary: "Prepare a surviving core node to start a new core",
 		details: "Stop the node first.",
-		warning: `Use this only if the other core nodes will never run again. The node keeps its store, but leaves the
-			old core permanently.`,
+		warning: `Use this only if the other core nodes will never run again, or at all of them to grow the core. The node
+			keeps its store, but leaves the old core permanently.`,
 		examples: []string{"causeway cluster recover --data core-1"},
 	}, {
 		name: "adopt", args: "ID", run: clusterAdopt, summary: "Give a rebuilt core the id of its old cluster",

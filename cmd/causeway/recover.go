@@ -78,7 +78,7 @@ func recoverCore(data string, std streams) (err error) {
 	if err != nil {
 		return err
 	}
-	fmt.Fprintln(std.out, "the node begins a new core at its next start: alone with --nodes 1, or together with new core nodes")
+	fmt.Fprintln(std.out, "the node begins a new core at its next start: alone with --nodes 1, or together with other core nodes that are new or recovered")
 	if aside != "" {
 		_, err = fmt.Fprintf(std.out, "Its old streams are in %s. Delete that directory when the new core is ready\n", aside)
 	}

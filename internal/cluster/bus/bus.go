@@ -65,6 +65,8 @@ type Bus struct {
 
 	gaveUp atomic.Bool // the server takes no writes until [Bus.revive] has started JetStream again
 
+	layoutConfirmed atomic.Bool // the streams have this node's number of nodes and of partitions
+
 	slowConsumers atomic.Uint64
 	hidden        atomic.Uint64 // messages that a replica did not show and another had
 
@@ -176,6 +178,12 @@ func (b *Bus) startServer(ctx context.Context, gate Gate) error {
 	if err := streamfiles.Convert(ctx, b.cfg.Dir, b.cfg.Keys, b.log); err != nil {
 		return fmt.Errorf("core: streams: %w", err)
 	}
+	if err := b.checkStoredLayout(); err != nil {
+		return err
+	}
+	if err := b.askPeersForLayout(ctx); err != nil {
+		return err
+	}
 	if err := b.dropSingleStreams(); err != nil {
 		return err
 	}
@@ -240,8 +248,8 @@ func (b *Bus) asyncError(_ *nats.Conn, sub *nats.Subscription, err error) {
 
 // Run creates or checks the streams, retrying until the cluster has a quorum,
 // then inspects them every 30 s until ctx ends, and closes the bus. It returns
-// [*DriftError] if a stream exists with settings that we must not run with, and
-// the reason if the server stops by itself.
+// [*DriftError] if a stream exists with settings that we must not run with, a configuration
+// error if the core has another layout, and the reason if the server stops by itself.
 func (b *Bus) Run(ctx context.Context) (err error) {
 	defer func() { err = errors.Join(err, b.Close()) }()
 	if err := b.prepare(ctx); err != nil {

@@ -75,11 +75,15 @@ func (a authenticator) Check(c server.ClientAuthentication) bool {
 }
 
 // routeAuthenticator implements [server.Authentication] for other core nodes. With credentials, the handshake of TLS has
-// already judged them.
+// already judged who they are.
 type routeAuthenticator struct{ bus *Bus }
 
 func (a routeAuthenticator) Check(c server.ClientAuthentication) bool {
-	return a.bus.cfg.Credentials != nil || calledByReload() || a.bus.admitsAccount(c, a.bus.srv.ClusterAddr())
+	if calledByReload() {
+		return true
+	}
+	known := a.bus.cfg.Credentials != nil || a.bus.admitsAccount(c, a.bus.srv.ClusterAddr())
+	return known && a.bus.admitsLayout(c.GetOpts().Username, c.RemoteAddress())
 }
 
 // admitsAccount reports whether a connection to the listener at local belongs to an admitted account. The protocol

@@ -144,7 +144,7 @@ func clusterIn(t *testing.T, dirs ...string) (configs []Config, buses []*Bus, st
 	return configs, buses, stops
 }
 
-// F14: the leader of a stream goes, the others go on, and it comes back.
+// F14: the leader of a stream goes, the others go on, and it comes back. Nodes with another layout are refused meanwhile.
 func TestClusterOfThree(t *testing.T) {
 	t.Parallel()
 	configs, buses, stops := clusterOfThree(t)
@@ -164,6 +164,8 @@ func TestClusterOfThree(t *testing.T) {
 		}
 	}
 
+	checkNewNodesAreRefused(t, configs[0])
+
 	lead := leaderOf(t, buses[0], configs)
 	_, pos := followers[lead].wait(t, 50)
 	followers[lead].stop()
@@ -177,10 +179,15 @@ func TestClusterOfThree(t *testing.T) {
 		wantRun(t, got, 1, 100)
 	}
 
+	checkRestartsAreRefused(t, configs[lead])
 	b, _ := runBus(t, configs[lead])
 	back := follow(t, b, pos)
 	got, _ := back.wait(t, 50)
 	wantRun(t, got, 51, 100)
+	info, err := buses[rest[0]].srv.Jsz(nil)
+	if err != nil || info.Meta.Size != 3 {
+		t.Errorf("Jsz = %+v, %v, want that only the three nodes count toward the majority", info, err)
+	}
 }
 
 func leaderOf(t *testing.T, b *Bus, configs []Config) int {

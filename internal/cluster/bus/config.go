@@ -242,6 +242,8 @@ func (c Config) serverOptions() (*server.Options, error) {
 	o.Cluster.Name = c.Cluster
 	o.Cluster.Host = chost
 	o.Cluster.Port = cport
+	o.Cluster.Username = c.layout().Encode() // for routes to servers that others have told of
+	o.Cluster.AuthTimeout = startTimeout.Seconds()
 	o.Cluster.Compression.Mode = server.CompressionOff
 	o.Cluster.PingInterval = 5 * time.Second
 	o.Cluster.MaxPingsOut = 2
@@ -251,9 +253,14 @@ func (c Config) serverOptions() (*server.Options, error) {
 		o.Cluster.TLSConfig, o.Cluster.TLSTimeout = c.Credentials.AmongCores(), TLSTimeout.Seconds()
 	}
 	for _, r := range c.routes() {
-		o.Routes = append(o.Routes, &url.URL{Scheme: "nats-route", Host: r})
+		o.Routes = append(o.Routes, c.routeURL(r))
 	}
 	return o, nil
+}
+
+// routeURL is what the server dials for a cluster address. Its user is this node's layout; see [Bus.admitsLayout].
+func (c Config) routeURL(addr string) *url.URL {
+	return &url.URL{Scheme: "nats-route", User: url.User(c.layout().Encode()), Host: addr}
 }
 
 // TLSTimeout is how long a handshake may take: a busy machine or a thin link needs more than

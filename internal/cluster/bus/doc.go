@@ -11,5 +11,6 @@
 //	resize.go, grow.go, revive.go         another stream_bytes; from one core node to three; after a full disk
 //	compact.go, progress.go               taking the messages that the stores have off the disk
 //	routes.go, members.go, watch.go       finding, removing and watching the other core nodes
+//	layout.go                             refusing a core node with another number of nodes or partitions
 //	handover.go                           passing the lead on before a stop
 package bus

@@ -3,7 +3,6 @@ package bus
 import (
 	"cmp"
 	"fmt"
-	"net/url"
 	"slices"
 
 	"github.com/nats-io/nats-server/v2/server"
@@ -56,7 +55,7 @@ func (b *Bus) reload(more []string) error {
 	}
 	opts.Cluster.Compression.Mode = cmp.Or(b.compression, opts.Cluster.Compression.Mode)
 	for _, a := range more {
-		opts.Routes = append(opts.Routes, &url.URL{Scheme: "nats-route", Host: a})
+		opts.Routes = append(opts.Routes, b.cfg.routeURL(a))
 	}
 	return b.srv.ReloadOptions(opts)
 }

@@ -115,6 +115,7 @@ func repairableDrift(got, want jetstream.StreamConfig) []string {
 // are refused, or ctx ends. A new cluster of three needs about 5 s for this.
 func (b *Bus) prepare(ctx context.Context) error {
 	began := time.Now()
+	asked := began
 	var remind lifecycle.Reminder
 	for p := 0; p <= b.cfg.Partitions; {
 		var err error
@@ -130,6 +131,12 @@ func (b *Bus) prepare(ctx context.Context) error {
 		if err == nil {
 			p++
 			continue
+		}
+		if time.Since(asked) > askPeersEvery {
+			if err := b.askPeersForLayout(ctx); err != nil {
+				return err
+			}
+			asked = time.Now()
 		}
 		level := slog.LevelDebug
 		if time.Since(began) > startTimeout && remind.Due(time.Now()) {
@@ -233,6 +240,7 @@ func (b *Bus) ensureStream(ctx context.Context, partition int) error {
 	if fields := fatalDrift(info.Config, want); len(fields) > 0 {
 		return &DriftError{Stream: want.Name, Fields: fields}
 	}
+	b.layoutConfirmed.Store(true)
 	want.MaxBytes = info.Config.MaxBytes // the core nodes change that together, see [Bus.Resize]
 	if fields := repairableDrift(info.Config, want); len(fields) > 0 {
 		if _, err := b.js.UpdateStream(ctx, want); err != nil {
