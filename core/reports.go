@@ -6,10 +6,12 @@ import (
 	"slices"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/cluster/erasures"
 	"github.com/causeway-sync/causeway/internal/cluster/reports"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/sync/health"
 	"github.com/causeway-sync/causeway/protocol/peers"
 	"github.com/causeway-sync/causeway/protocol/replica"
 )
@@ -18,6 +20,7 @@ func (c *Core) openReports() (err error) {
 	cfg := reports.Config{Node: c.cfg.Node, Store: c.node, Bus: c.bus, Attached: c.attachedNodes, Cores: c.cfg.Nodes(), Wall: c.node.Wall,
 		Revoked: c.revokedNodes, Erasures: c.erasures.Hear, Dropped: c.node.MessageDropped, Mark: c.node, Log: c.log}
 	cfg.Writers, cfg.Excluded, cfg.Restored = c.writingEdges, c.excludedEdges, c.node.Restored()
+	cfg.Abroad = c.abroadEdges
 	cfg.Owed = func() map[string]time.Duration { return c.delivery.lastOwed() } // the delivery is opened later
 	if c.gate != nil {
 		cfg.Connected = c.gate.Connected
@@ -54,6 +57,31 @@ func (c *Core) writingEdges(space string) ([]string, error) {
 		}
 	}
 	return slices.Collect(maps.Keys(writers)), err
+}
+
+// abroadEdges is [reports.Config.Abroad].
+func (c *Core) abroadEdges(away map[string]health.Heard) map[string]reports.AbroadEdge {
+	placed := c.placed()
+	if placed == nil || c.regions == nil {
+		return nil
+	}
+	edges := map[string]service.EdgeStatus{}
+	for _, e := range c.regions.Edges() {
+		_, awayHere := away[e.Node]
+		if e.Region != c.region() && (e.State == service.EdgeAway || awayHere && e.State == service.EdgeConnected) {
+			edges[e.Node] = e
+		}
+	}
+	var members []trust.Node
+	c.ledger.Read(func(l *trust.Ledger) { members = l.NodesNamed(slices.Collect(maps.Keys(edges))...) })
+	abroad := map[string]reports.AbroadEdge{}
+	for i := range members {
+		e := edges[members[i].Name]
+		if verdict, known := reports.JudgeAbroad(placed, c.region(), &members[i], &e); known {
+			abroad[e.Node] = verdict
+		}
+	}
+	return abroad
 }
 
 // excludedEdges is [reports.Config.Excluded].

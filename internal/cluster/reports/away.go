@@ -8,6 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/auth/trust"
+	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/sync/health"
 	"github.com/causeway-sync/causeway/protocol"
@@ -19,6 +21,30 @@ const (
 	maxAwayNames   = 200      // in one list: those that left last. docs/reference/sessions.md states this limit
 	awayRoundBytes = 64 << 10 // of all lists in one round. The order of a map varies, so each edge gets its turn
 )
+
+// AbroadEdge is an edge that was last heard in another region. The zero value is one whose writes reach this region.
+type AbroadEdge struct {
+	Away    bool
+	Contact time.Time
+	Writes  string // the spaces that its certificate lets it write, as in [protocol.NodeReport.Spaces]
+}
+
+// JudgeAbroad says what an edge of another region, which is away or connected there, means to the region here. known is
+// false if the edge is connected there but holds writes back, so that the report which it left here still counts.
+func JudgeAbroad(placed *region.Map, here string, who *trust.Node, e *service.EdgeStatus) (_ AbroadEdge, known bool) {
+	writes := slices.DeleteFunc(who.Named(), func(space string) bool { return !who.Writes(space) || !placed.Admits(here, who.Region, space) })
+	anywhere := who.Writes(trust.Every)
+	if e.State == service.EdgeConnected {
+		usual, _ := placed.Usual(who.Region, who.Named())
+		holdsBack := slices.ContainsFunc(writes, func(space string) bool { return !placed.Admits(e.Region, who.Region, space) })
+		return AbroadEdge{}, !holdsBack && (!anywhere || usual == e.Region)
+	}
+	away := AbroadEdge{Away: !who.Revoked && (anywhere || len(writes) > 0), Contact: e.Contact}
+	if !anywhere {
+		away.Writes = strings.Join(writes, ",")
+	}
+	return away, true
+}
 
 // IsAway reports whether an edge was away at the last round.
 func (r *Reports) IsAway(edge string) bool {
@@ -40,8 +66,13 @@ func (r *Reports) tellAway() {
 
 // outdatedAwayLists returns the messages of one round.
 func (r *Reports) outdatedAwayLists(attached map[string]bool, now time.Time) (lists []protocol.NodeReport, _ error) {
-	away, here := r.noteAway(attached, now)
-	index := newAwayIndex(away)
+	away, here := r.splitEdges(attached, now)
+	var abroad map[string]AbroadEdge
+	if r.cfg.Abroad != nil {
+		abroad = r.cfg.Abroad(away)
+	}
+	index := newAwayIndex(away, abroad)
+	r.noteAway(index.names)
 	writersOf := func(space string) ([]string, error) { return r.writersOf(space, now) }
 	room := awayRoundBytes
 	for i := 0; i < len(here) && room > 0; i++ {
@@ -58,21 +89,29 @@ func (r *Reports) outdatedAwayLists(attached map[string]bool, now time.Time) (li
 	return lists, nil
 }
 
-// noteAway returns the reports of the edges that are away, and of the attached edges that can take a list.
-func (r *Reports) noteAway(attached map[string]bool, now time.Time) (away, here []health.Heard) {
+// splitEdges returns the reports of the edges that are away by name, and those of the attached edges that can take a list.
+func (r *Reports) splitEdges(attached map[string]bool, now time.Time) (away map[string]health.Heard, here []health.Heard) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.away = map[string]bool{}
+	away = map[string]health.Heard{}
 	for name, h := range r.heard {
 		state, _ := r.state(name, attached[name], now)
 		if state == service.EdgeAway {
-			r.away[name] = true
-			away = append(away, h)
+			away[name] = h
 		} else if attached[name] && h.StatesOps {
 			here = append(here, h)
 		}
 	}
 	return away, here
+}
+
+func (r *Reports) noteAway(names []string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.away = make(map[string]bool, len(names))
+	for _, name := range names {
+		r.away[name] = true
+	}
 }
 
 // hashAwayList is [protocol.NodeReport.AwayHash]. It is never zero.
@@ -84,15 +123,28 @@ func hashAwayList(list string) uint64 {
 
 // awayIndex finds the edges that are away by space. Its numbers are places in names.
 type awayIndex struct {
-	names    []string         // the edge that left last comes first
-	anywhere []int            // edges whose reports name no spaces
-	carriers map[string][]int // by space
-	writers  map[string][]int // those carriers that may write; filled on demand, because all edges read some spaces
+	names    []string              // the edge that left last comes first
+	abroad   map[string]AbroadEdge // these may write to all the spaces that they are listed under
+	anywhere []int                 // edges whose reports name no spaces
+	carriers map[string][]int      // by space
+	writers  map[string][]int      // those carriers that may write; filled on demand, because all edges read some spaces
 }
 
-func newAwayIndex(away []health.Heard) *awayIndex {
+// newAwayIndex takes the word of another region about an edge in place of this region's older report.
+func newAwayIndex(own map[string]health.Heard, abroad map[string]AbroadEdge) *awayIndex {
+	var away []health.Heard
+	for name, h := range own {
+		if _, moved := abroad[name]; !moved {
+			away = append(away, h)
+		}
+	}
+	for name, e := range abroad {
+		if e.Away {
+			away = append(away, health.Heard{NodeReport: protocol.NodeReport{Node: name, Spaces: e.Writes}, At: uint64(e.Contact.UnixMilli())})
+		}
+	}
 	slices.SortFunc(away, func(a, b health.Heard) int { return cmp.Or(cmp.Compare(b.At, a.At), cmp.Compare(a.Node, b.Node)) })
-	x := &awayIndex{carriers: map[string][]int{}, writers: map[string][]int{}}
+	x := &awayIndex{abroad: abroad, carriers: map[string][]int{}, writers: map[string][]int{}}
 	for i := range away {
 		x.names = append(x.names, away[i].Node)
 		if away[i].Spaces == "" {
@@ -118,7 +170,9 @@ func (x *awayIndex) sharing(spaces string, writersOf func(space string) ([]strin
 			if err != nil {
 				return nil, err
 			}
-			x.writers[space] = slices.DeleteFunc(x.carriers[space], func(i int) bool { return !slices.Contains(writers, x.names[i]) })
+			x.writers[space] = slices.DeleteFunc(x.carriers[space], func(i int) bool {
+				return !x.abroad[x.names[i]].Away && !slices.Contains(writers, x.names[i])
+			})
 		}
 		found = append(found, latest(x.writers[space])...)
 	}
