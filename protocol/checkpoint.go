@@ -43,6 +43,14 @@ func FindHead(heads []OriginHead, o vclock.Origin) (at int, found bool) {
 	return slices.BinarySearchFunc(heads, o, func(h OriginHead, o vclock.Origin) int { return cmp.Compare(h.Origin, o) })
 }
 
+// HeadOf returns the head of a feed in the checkpoint, or the zero head.
+func (c Checkpoint) HeadOf(o vclock.Origin) Head {
+	if at, found := FindHead(c.Heads, o); found {
+		return c.Heads[at].Head
+	}
+	return Head{}
+}
+
 // Shorten leaves out the heads that are as in the checkpoint. It adds a zero head for each feed that only the
 // checkpoint has. Both lists ascend by origin.
 func (c Checkpoint) Shorten(heads []OriginHead) []OriginHead { return shorten(c, heads, sameHead) }

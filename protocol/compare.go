@@ -1,20 +1,16 @@
 package protocol
 
-import (
-	"cmp"
-	"slices"
+import "slices"
 
-	"github.com/causeway-sync/causeway/vclock"
-)
-
-// compare takes what a core node says that it holds of some spaces, in the answer to a part.
-func (e *Edge) compare(at Instant, m Attached, states []SpaceState, out *EdgeOutput) {
+// compare takes what a core node says that it holds of some spaces, in the answer to a part. The states of m
+// are those of [Edge.statesToCompare].
+func (e *Edge) compare(at Instant, m Attached, out *EdgeOutput) {
 	known := e.present(m.Store, m.Incarnation, out)
 	if m.Part.N <= 1 {
 		e.confirmAnew(out)
 	}
 	behind := e.behind(m)
-	for _, s := range states {
+	for _, s := range m.Spaces {
 		e.forgotten(s, out)
 		e.compareSpace(at, s, m, known, out)
 	}
@@ -68,9 +64,7 @@ func (e *Edge) compareSpace(at Instant, s SpaceState, m Attached, known bool, ou
 	for _, f := range inPart(m.Part, s.Space, e.feedsOf(s.Space)) {
 		e.touch(f)
 		var theirs FeedState
-		if j, ok := slices.BinarySearchFunc(s.Feeds, f.Origin, func(t FeedState, o vclock.Origin) int {
-			return cmp.Compare(t.Origin, o)
-		}); ok {
+		if j, ok := slices.BinarySearchFunc(s.Feeds, f.Origin, compareOrigin); ok {
 			theirs = s.Feeds[j]
 		}
 		f.shown = max(f.shown, theirs.Seq)

@@ -26,7 +26,7 @@ const firstConfirmPause = 2 * time.Millisecond
 
 // confirmations is what an edge knows about the core's copies of feeds.
 type confirmations struct {
-	through   map[Feed]vclock.Seq            // of other nodes' feeds: how far the core has confirmed them
+	through   map[Feed]vclock.Seq            // of other nodes' feeds, unless they are unloaded: how far the core has confirmed them
 	unheld    map[Feed]bool                  // of which the core has confirmed more than the edge holds
 	witnesses map[Feed]map[string]vclock.Seq // of core nodes' feeds: what the other core stores have shown
 	open      map[Feed]vclock.Seq            // the stores are asked about these feeds until they confirm this number
@@ -54,6 +54,12 @@ func (e *Edge) confirms() bool { return e.cfg.Confirms || e.cfg.Near }
 
 func (e *Edge) confirmEvery() time.Duration { return e.cfg.AskEvery / 3 }
 
+// confirmedThrough returns how far the core has confirmed another node's feed. It loads the feed.
+func (e *Edge) confirmedThrough(feed Feed) vclock.Seq {
+	e.load(feed)
+	return e.confirm.through[feed]
+}
+
 // unconfirmed reports whether the edge holds more of another node's feed than the core has confirmed.
 func (e *Edge) unconfirmed(f *upFeed) bool {
 	return e.confirms() && !f.own && e.confirm.through[f.Feed] < f.head.Seq
@@ -78,7 +84,7 @@ func (e *Edge) Owes(space string) bool {
 // needConfirmed has the stores asked about a feed until they confirm it up to a number.
 func (e *Edge) needConfirmed(at Instant, f Feed, seq vclock.Seq) {
 	c := &e.confirm
-	if !e.confirms() || seq <= c.through[f] {
+	if !e.confirms() || seq <= e.confirmedThrough(f) {
 		return
 	}
 	if len(c.open) == 0 { // usually a delivery confirms the ops before that
@@ -107,14 +113,14 @@ func (e *Edge) storeShows(store string, f Feed, seq vclock.Seq, out *EdgeOutput)
 	if e.stores[f.Origin.Node()] != nil {
 		seq = e.witnessed(store, f, seq)
 	}
-	if seq <= c.through[f] {
+	if seq <= e.confirmedThrough(f) {
 		return
 	}
 	out.Acked = append(out.Acked, FeedSeq{f, seq})
 	if !own {
 		c.through[f] = seq
 	}
-	if !own && seq > e.held(f) {
+	if !own && seq > e.Held(f) {
 		c.unheld[f] = true
 	}
 	if seq >= c.open[f] {
@@ -176,25 +182,17 @@ func (e *Edge) confirmAnew(out *EdgeOutput) {
 	clear(c.witnesses)
 	clear(c.awaited)
 	for f := range c.unheld {
-		if held := e.held(f); held < c.through[f] {
+		if held := e.Held(f); held < c.through[f] {
 			c.through[f], out.Unacked = held, append(out.Unacked, FeedSeq{f, held})
 		}
 	}
 	clear(c.unheld)
 	slices.SortFunc(out.Unacked, func(a, b FeedSeq) int { return a.Compare(b.Feed) })
 	for f, seq := range c.open { // in any order: each for itself
-		if c.open[f] = min(seq, e.held(f)); c.open[f] <= c.through[f] {
+		if c.open[f] = min(seq, e.Held(f)); c.open[f] <= c.through[f] {
 			delete(c.open, f)
 		}
 	}
-}
-
-// held returns how far the local store holds a feed.
-func (e *Edge) held(feed Feed) vclock.Seq {
-	if f := e.feeds[feed]; f != nil {
-		return f.head.Seq
-	}
-	return 0
 }
 
 // askConfirmations asks the core stores for their heads of the open feeds, when that is due.

@@ -85,7 +85,7 @@
 //
 // An origin is a node's name and an epoch of eight random characters. Only the process that made an origin writes
 // under it: each start takes a new epoch. So a restored or cloned directory holds a prefix of each feed, and cannot
-// fork it. Feeds that have ended are left out of attaches: see [Checkpoint].
+// fork it. Feeds that have ended are left out of attaches and of memory: see [Checkpoint] and [Edge.Unload].
 //
 // A process that is resumed from a snapshot of its memory has not started, and may fork its feeds. Such a node
 // takes a new epoch when a core store knows more of its feed, or other content in it.

@@ -266,7 +266,7 @@ func (ForkSeen) isEdgeInput() {}
 // forkSeen halts a feed that the core node holds otherwise. When we attached it held less
 // than we do, or the same.
 func (e *Edge) forkSeen(at Instant, in ForkSeen, out *EdgeOutput) {
-	f := e.feeds[in.Feed]
+	f := e.load(in.Feed)
 	if f == nil || in.At == 0 || in.At > f.head.Seq || e.down.state != joined || in.Attachment != e.down.attachment {
 		out.fact(Ignored{"fork_seen", "old attachment"})
 		return

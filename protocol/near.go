@@ -15,7 +15,7 @@ func (Brought) isEdgeInput() {}
 // brought has a feed go up as far as the stream lacks it. Others may carry the same
 // ops, so a random pause comes first, and then a look at what the stream has.
 func (e *Edge) brought(at Instant, in Brought) {
-	f := e.feeds[in.Feed]
+	f := e.load(in.Feed)
 	if f == nil || f.own || f.halted || in.From == 0 || in.From > f.head.Seq {
 		return
 	}

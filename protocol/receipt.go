@@ -55,12 +55,12 @@ func (e *Edge) receipts(at Instant, m Receipts, out *EdgeOutput) {
 		if e.stores[r.Store] != nil { // a receipt for any feed shows that a store was replaced
 			e.present(r.Store, r.Incarnation, out)
 		}
-		f := e.feeds[r.Feed]
+		f := e.load(r.Feed)
 		if f != nil && r.Store != e.cfg.Node { // our own store is the one that may be damaged
 			f.shown = max(f.shown, r.Seq)
 		}
 		open := e.confirm.open[r.Feed] != 0
-		if open && r.Seq > e.held(r.Feed) && e.present(r.Store, r.Incarnation, out) {
+		if open && r.Seq > e.Held(r.Feed) && e.present(r.Store, r.Incarnation, out) {
 			e.showsMore(r, out)
 		}
 		if f != nil && f.own && f.carry != 0 && r.Store != e.cfg.Node && e.present(r.Store, r.Incarnation, out) {

@@ -77,6 +77,7 @@ type upFeed struct {
 	ended  vclock.Seq  // own feeds: where ours ended when stores that hold more were asked for their chain there
 
 	grew    uint64    // Edge.requests when the head last moved
+	filed   Instant   // when it was last changed
 	touched bool      // in work.touched
 	watched bool      // among the formers of its space
 	turn    Instant   // when it became busy, or last sent a frame: its place in the queue

@@ -76,6 +76,7 @@ func (e *Edge) review(at Instant) {
 // file puts a feed into the sets in which it belongs, and takes it out of the others.
 func (e *Edge) file(at Instant, f *upFeed) {
 	w := &e.work
+	f.filed = at
 	e.dropFormer(f)
 	busy, wasBusy := f.isBusy(), w.busy.has(f)
 	if busy || len(f.claims) > 0 {

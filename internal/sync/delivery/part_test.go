@@ -84,13 +84,9 @@ func TestCheckpointWithinAPart(t *testing.T) {
 	if !slices.Equal(in.Attach.Spaces[0].Feeds, all[20:40]) || len(short.Feeds) > 0 || short.Checkpoint != c.ID {
 		t.Fatalf("the question stands for %d feeds, and the answer lists %d; want 20 and none", len(in.Attach.Spaces[0].Feeds), len(short.Feeds))
 	}
-	core.MustView(func(r session.Reader) error {
-		m, _, _, err := feedheads.ExpandAttached(r, protocol.Attached{Part: part, Spaces: []protocol.SpaceState{short}})
-		if got := m.Spaces[0].Feeds; len(got) != 20 || !slices.Equal(got, in.Held[0].Feeds) {
-			t.Errorf("the answer stands for %d feeds, want the 20 of the part", len(got))
-		}
-		return err
-	})
+	if got := part.Checkpoint(fixture.Space, c).ExpandStates(short.Feeds); len(got) != 20 || !slices.Equal(got, in.Held[0].Feeds) {
+		t.Errorf("the answer stands for %d feeds, want the 20 of the part", len(got))
+	}
 }
 
 // After messages are gone from a stream, edges are asked what they hold only when the other core nodes were.

@@ -39,10 +39,10 @@ func attachTo(p *fixture.Peer, core *fixture.Peer) (in protocol.AttachAsked, lis
 // expand gives the short answer to an attach as the edge half gets it.
 func expand(p *fixture.Peer, in protocol.AttachAsked) (states []protocol.FeedState, ok bool) {
 	p.T.Helper()
-	p.MustView(func(r session.Reader) (err error) {
-		var m protocol.Attached
-		m, ok, _, err = feedheads.ExpandAttached(r, protocol.Attached{Spaces: []protocol.SpaceState{in.Short[fixture.Space]}})
-		states = m.Spaces[0].Feeds
+	p.MustView(func(r session.Reader) error {
+		short := in.Short[fixture.Space]
+		c, _, err := new(feedheads.CheckpointCache).First(r, fixture.Space, short.Checkpoint)
+		states, ok = c.ExpandStates(short.Feeds), c.ID == short.Checkpoint
 		return err
 	})
 	return states, ok

@@ -92,23 +92,6 @@ func joined(id session.CheckpointID, parts []session.Checkpoint) protocol.Checkp
 	return c
 }
 
-// ExpandAttached gives the answer to an attach as the edge half takes it. If a checkpoint that it names cannot be read,
-// ok is false: the answer is dropped, and the next attach names another one.
-func ExpandAttached(r session.Reader, m protocol.Attached) (_ protocol.Attached, ok bool, damage, err error) {
-	m.Spaces = slices.Clone(m.Spaces)
-	for i, s := range m.Spaces {
-		if s.Checkpoint == (session.CheckpointID{}) {
-			continue
-		}
-		c, damage, err := new(CheckpointCache).First(r, s.Space, s.Checkpoint)
-		if c.ID != s.Checkpoint {
-			return m, false, damage, err
-		}
-		m.Spaces[i].Feeds = m.Part.Checkpoint(s.Space, c).ExpandStates(s.Feeds)
-	}
-	return m, true, nil, nil
-}
-
 // HeadIn gives the head of an origin in a list; the zero head if it is not there.
 func HeadIn(heads []protocol.OriginHead, o vclock.Origin) protocol.Head {
 	if at, found := protocol.FindHead(heads, o); found {

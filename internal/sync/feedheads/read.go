@@ -24,6 +24,11 @@ func EdgeStartOf(r session.Reader, node string) ([]protocol.Persisted, error) {
 	return Load(r, func(o vclock.Origin) bool { return o.Node() == node })
 }
 
+// SpaceStartOf is [EdgeStartOf] for one space.
+func SpaceStartOf(r session.Reader, space, node string) ([]protocol.Persisted, error) {
+	return loadSpace(r, space, func(o vclock.Origin) bool { return o.Node() == node })
+}
+
 // Load is [EdgeStart]. It reads when a feed began only for the origins that own selects.
 func Load(r session.Reader, own func(vclock.Origin) bool) ([]protocol.Persisted, error) {
 	var spaces [][]protocol.Persisted

@@ -206,6 +206,11 @@ func (g *Guests) Told(at protocol.Instant, in protocol.EdgeInput) bool {
 			g.settle(in.Feed, outbox{in.Seq, o.released})
 		}
 		return false
+	case protocol.Idle:
+		if t := g.list[in.Space]; t != nil {
+			t.known = true
+		}
+		return false
 	case protocol.Persisted:
 		g.wrote(in.Feed, in.Seq, in.Released)
 		t := g.list[in.Space]

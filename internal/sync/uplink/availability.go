@@ -35,7 +35,7 @@ type Availability struct {
 	host   availabilityHost
 	loop   availabilityLoop
 	cfg    *Config
-	told   *KnownHeads
+	held   func(protocol.Feed) vclock.Seq // [protocol.Edge.Held]
 	guests *guests.Carrier
 	peers  *refill.Runner
 
@@ -149,10 +149,10 @@ func (a *Availability) observe(in protocol.EdgeInput, facts []protocol.Fact, gue
 			}
 			clear(f.later)
 			clear(f.level)
-			a.lack.granted(a.host.Now(), fact, a.told.Through, a.lacksMuch)
+			a.lack.granted(a.host.Now(), fact, a.held, a.lacksMuch)
 			a.changed = true
 		case protocol.PartAnswered:
-			a.lack.answered(fact.Behind, fact.Unanswered, a.told.Through, a.lacksMuch)
+			a.lack.answered(fact.Behind, fact.Unanswered, a.held, a.lacksMuch)
 			a.changed = true
 		case protocol.AttachFailed:
 			if fact.Code != 0 {
@@ -200,7 +200,7 @@ func (a *Availability) CatchUp(space string) completeness.CatchUp {
 	}
 	c.Busy = l.unanswered.From != "" || l.moved != 0 && a.host.Now() < l.moved.Later(turnWithin)
 	for origin, goal := range l.spaces[space] { // in any order: a sum
-		c.Lacks += uint64(goal - min(goal, a.told.Through(protocol.Feed{Space: space, Origin: origin})))
+		c.Lacks += uint64(goal - min(goal, a.held(protocol.Feed{Space: space, Origin: origin})))
 	}
 	if a.guests.Carries(space) {
 		c.Level = a.guests.Standing(space).Current

@@ -9,39 +9,20 @@ import (
 	"github.com/causeway-sync/causeway/internal/sync/wiremsg"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
-	"github.com/causeway-sync/causeway/vclock"
 )
 
-// KnownHeads remembers which heads the machine has been given. Local writes and deliveries report their commits
-// separately and may overtake each other, but the machine must get no head twice and no older one. The zero value is ready.
-type KnownHeads struct{ heads map[protocol.Feed]vclock.Seq }
-
-// Stale reports whether in tells of a head that the machine was told already;
-// such an input is dropped. Otherwise it counts as told from now on.
-func (t *KnownHeads) Stale(in protocol.EdgeInput) bool {
-	if t.heads == nil {
-		t.heads = make(map[protocol.Feed]vclock.Seq)
-	}
-	switch in := in.(type) {
-	case protocol.Persisted:
-		if in.Seq <= t.heads[in.Feed] {
-			return true
-		}
-		t.heads[in.Feed] = in.Seq
-	case protocol.Replaced:
-		t.heads[in.Feed] = in.Seq
-	}
-	return false
+// stale reports whether an input tells of a head that the machine has already. Local writes and deliveries report their
+// commits separately and may overtake each other, but the machine must get no head twice and no older one.
+func (u *Uplink) stale(in protocol.EdgeInput) bool {
+	p, is := in.(protocol.Persisted)
+	return is && p.Seq <= u.machine.Held(p.Feed)
 }
 
-// Through is how far the machine was told that a feed is held.
-func (t *KnownHeads) Through(f protocol.Feed) vclock.Seq { return t.heads[f] }
-
-// Begin says of the heads that tell of a feed for the first time when it was begun.
+// addBegan says of the heads that tell of a feed for the first time when it was begun.
 // A node may get feeds that it wrote and lost from a neighbour, which go up in order.
-func (t *KnownHeads) Begin(r session.Reader, ins []protocol.Persisted) (err error) {
+func addBegan(r session.Reader, ins []protocol.Persisted, isNew map[protocol.Feed]bool) (err error) {
 	for i := range ins {
-		if _, told := t.heads[ins[i].Feed]; !told && err == nil {
+		if isNew[ins[i].Feed] && err == nil {
 			ins[i].Began, err = replica.Began(r, ins[i].Feed)
 		}
 	}

@@ -2,6 +2,7 @@ package uplink
 
 import (
 	"errors"
+	"slices"
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/session"
@@ -14,7 +15,8 @@ import (
 
 func TestToldDropsOldHeads(t *testing.T) {
 	t.Parallel()
-	var told KnownHeads
+	s := fixture.NewHost(t, "edge-1")
+	u := startUplink(s, Config{})
 	f := protocol.Feed{Space: fixture.Space, Origin: "edge-1~a"}
 	head := func(n vclock.Seq) protocol.Persisted { return protocol.Persisted{Feed: f, Head: protocol.Head{Seq: n}} }
 	for i, c := range []struct {
@@ -24,8 +26,10 @@ func TestToldDropsOldHeads(t *testing.T) {
 		{head(3), false}, {head(3), true}, {head(2), true}, {head(4), false}, {protocol.Wake{}, false},
 		{protocol.Replaced{Feed: f, Head: protocol.Head{Seq: 1}}, false}, {head(1), true}, {head(2), false},
 	} {
-		if got := told.Stale(c.in); got != c.stale {
-			t.Errorf("input %d: Stale(%+v) = %v, want %v", i, c.in, got, c.stale)
+		s.Inputs = nil
+		u.Input(c.in)
+		if got := !slices.Contains(s.Inputs, c.in); got != c.stale {
+			t.Errorf("input %d: %+v is dropped: %v, want %v", i, c.in, got, c.stale)
 		}
 	}
 }

@@ -39,7 +39,7 @@ func (o *operator) Rewrite(r origins.Rewrite, _ func(origins.Reissued, error)) {
 func TestHeldUpDuringAWrite(t *testing.T) {
 	t.Parallel()
 	o := &operator{}
-	u := &Uplink{host: o, state: stateRewriting, origin: o.Origin(), Availability: &Availability{}}
+	u := &Uplink{host: o, machine: new(protocol.Edge), state: stateRewriting, origin: o.Origin(), Availability: &Availability{}}
 	forked := protocol.FeedSeq{Feed: protocol.Feed{Space: "shop", Origin: o.Origin()}, Seq: 7}
 	u.heldUp.Add(o.now, origins.Reaction{Reissue: &forked})
 	o.now = o.now.Later(repair.RepairEvery)

@@ -53,14 +53,15 @@ type Uplink struct {
 	state   state
 	looping bool // run is on the call stack
 
+	checkpoints storedCheckpoints
+
 	inputs   []protocol.EdgeInput // for the machine, in order
 	facts    []protocol.Fact      // not acted on yet
 	outcomes []protocol.EdgeInput // of rewrites that another one followed at once
 	// When the machine, Peers and Guests want their next call; zero if they want none.
 	wake, visit, carry protocol.Instant
 
-	core     string // see AttachedTo
-	told     KnownHeads
+	core     string          // see AttachedTo
 	unread   []protocol.Feed // feeds that have grown and whose heads are damaged
 	cursors  Cursors
 	rebasing rebasing
@@ -87,7 +88,8 @@ type Uplink struct {
 func New(host Host, cfg Config, rng *rand.Rand) (*Uplink, error) {
 	u := &Uplink{host: host, cfg: cfg, origin: cfg.Machine.Origin}
 	u.alerts = alerts{host: host, atEdge: u.atEdge(), stallAfter: cfg.Machine.StallAfter}
-	cfg.Machine.Checkpoint, cfg.Machine.Confirms = u.latestCheckpoint, u.atEdge()
+	u.checkpoints.around = u.around
+	cfg.Machine.Checkpoints, cfg.Machine.Confirms = &u.checkpoints, u.atEdge()
 	cfg.Machine.Paces, cfg.Machine.Peer = u.atEdge(), cfg.Refill != nil
 	var err error
 	if u.machine, err = protocol.NewEdge(cfg.Machine, rng); err != nil {
@@ -103,7 +105,7 @@ func New(host Host, cfg Config, rng *rand.Rand) (*Uplink, error) {
 			return nil, err
 		}
 	}
-	u.Availability = &Availability{host: host, loop: u, cfg: &u.cfg, told: &u.told, guests: u.Guests, peers: u.Peers}
+	u.Availability = &Availability{host: host, loop: u, cfg: &u.cfg, held: u.machine.Held, guests: u.Guests, peers: u.Peers}
 	return u, u.Availability.open()
 }
 
@@ -134,13 +136,19 @@ func (u *Uplink) Start() error {
 	if err != nil {
 		return err
 	}
-	u.inputs = slices.Grow(u.inputs, len(held))
 	for _, p := range held {
 		r := protocol.FeedSeq{Feed: p.Feed, Seq: p.Released}
 		u.host.Released(r)
 		u.host.Acked(r)
 		u.rebasing.add(p.Space)
-		u.inputs = append(u.inputs, p)
+	}
+	for rest := held; len(rest) > 0; {
+		end := 1
+		for end < len(rest) && rest[end].Space == rest[0].Space {
+			end++
+		}
+		u.tellStart(rest[0].Space, session.CheckpointID{}, rest[:end])
+		rest = rest[end:]
 	}
 	u.host.Seed(feedheads.HeadsOf(held))
 	u.Availability.start(held)
@@ -186,7 +194,7 @@ func (u *Uplink) run() {
 		in := u.inputs[0]
 		u.inputs[0] = nil // the array outlives it, and a start queues one for each feed
 		u.inputs = u.inputs[1:]
-		if !u.told.Stale(in) {
+		if !u.stale(in) {
 			u.step(in)
 		}
 	}
@@ -209,6 +217,7 @@ func (u *Uplink) turn() bool {
 		u.inputs = append(u.inputs, *carry)
 	}
 	u.Neighbours.Turn()
+	u.retellIncomplete()
 	return len(u.inputs) > before
 }
 
@@ -227,14 +236,18 @@ func (u *Uplink) noteMoved() {
 	}
 	u.Neighbours.FeedsGrew(moved)
 	feeds := make([]protocol.Feed, len(moved))
+	isNew := map[protocol.Feed]bool{}
 	for i, h := range moved {
 		feeds[i] = h.Feed
 		u.rebasing.add(h.Space)
+		if h.Origin.Node() == u.cfg.Machine.Node {
+			isNew[h.Feed] = u.machine.Held(h.Feed) == 0
+		}
 	}
 	u.around("read heads", func(r session.Reader) (damage, err error) {
 		heads, left, damage, err := feedheads.EdgeHeads(r, feeds)
 		if err == nil {
-			err = u.told.Begin(r, heads)
+			err = addBegan(r, heads, isNew)
 		}
 		u.unread = append(u.unread, left...)
 		slices.SortStableFunc(heads, func(a, b protocol.Persisted) int { return u.writes(a.Feed) - u.writes(b.Feed) })
@@ -290,10 +303,6 @@ func (u *Uplink) around(doing string, read func(session.Reader) (damage, err err
 }
 
 func (u *Uplink) step(in protocol.EdgeInput) {
-	in, ok := u.expanded(in)
-	if !ok {
-		return
-	}
 	u.host.BeforeStep(in)
 	if err := u.heldUp.Told(in, u.host.View); err != nil {
 		u.host.Fail("look at what is to be made again", err)
@@ -308,6 +317,9 @@ func (u *Uplink) step(in protocol.EdgeInput) {
 			u.nextOrigin = ""
 		}
 	}
+	if _, cut := in.(protocol.Replaced); cut { // the op of a checkpoint may be gone
+		u.checkpoints = storedCheckpoints{around: u.around}
+	}
 	u.wake = out.WakeAt
 	u.noteCore(out.Facts)
 	u.stores.note(in, out.Facts)
@@ -319,29 +331,6 @@ func (u *Uplink) step(in protocol.EdgeInput) {
 	u.Neighbours.Observe(u.host.Now(), in, out.Facts)
 	u.noteAcks(in, &out)
 	u.carryOut(&out)
-}
-
-// latestCheckpoint is [protocol.EdgeConfig.Checkpoint].
-func (u *Uplink) latestCheckpoint(space string, ops uint64) (c protocol.Checkpoint) {
-	u.around("read a checkpoint", func(r session.Reader) (damage, err error) {
-		c, damage, err = new(feedheads.CheckpointCache).Latest(r, space, ops)
-		return damage, err
-	})
-	return c
-}
-
-// expanded gives an input as the machine takes it; false if it is to be dropped.
-func (u *Uplink) expanded(in protocol.EdgeInput) (_ protocol.EdgeInput, ok bool) {
-	answer, is := received[protocol.Attached](in)
-	if !is {
-		return in, true
-	}
-	got := in.(protocol.Received)
-	u.around("expand the answer to an attach", func(r session.Reader) (damage, err error) {
-		got.Message, ok, damage, err = feedheads.ExpandAttached(r, answer)
-		return damage, err
-	})
-	return got, ok
 }
 
 func (u *Uplink) carryOut(out *protocol.EdgeOutput) {
@@ -386,6 +375,7 @@ func (u *Uplink) KeepProgress() {
 func (u *Uplink) Tick() {
 	u.KeepProgress()
 	u.rebaseSpaces()
+	u.machine.Unload(u.host.Now())
 	u.Guests.Tick()
 	u.Availability.tick()
 	var unstored []protocol.FeedSeq
