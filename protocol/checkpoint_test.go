@@ -79,6 +79,7 @@ func TestAttachWithManyOrigins(t *testing.T) {
 		end        Feed
 	}{{ended, []OriginHead{own}, Feed{}}, {Checkpoint{}, held[:MaxFeedsPerAttach], Feed{"s", held[MaxFeedsPerAttach].Origin}}} {
 		e := testEdge(t)
+		e.cfg.Peer = true // its parts are whole messages
 		e.cfg.Checkpoints = &shelf{c.checkpoint}
 		for _, h := range held {
 			stepE(t, e, 1, Persisted{Feed: Feed{"s", h.Origin}, Head: h.Head})

@@ -50,7 +50,7 @@ func samples() []Message {
 		Upload{Frame: hollow, Compression: Zstd},
 		Receipts{[]Receipt{{feedA, Head{7, c}, "core-1", "i1"}, {Feed{"s2", "edge-1~a"}, Head{}, "core-1", "i1"}}},
 		Attach{9, "edge-1", "p1", "main", "edge-1~a", true, []SpaceHeads{{Space: "s1", Feeds: []OriginHead{head}, Left: false}, {Space: "s2", Feeds: nil, Left: false},
-			{Space: "s3", Feeds: []OriginHead{head}, Left: true}}, 30 * time.Second, 0, true, 0, "", Part{}, 0},
+			{Space: "s3", Feeds: []OriginHead{head}, Left: true}}, 30 * time.Second, 0, true, 0, "", Part{}, 0, 0},
 		Attached{9, math.MaxUint64, "core-1", "i1", 3, 2, 4, []SpaceState{
 			{Space: "s1", Feeds: []FeedState{{head, Head{5, Chain{9}}, true},
 				{OriginHead{"edge-2~b", Head{1, c}}, Head{1, c}, false}}}, {Space: "s2", Feeds: nil}}, 30 * time.Second, false, 0, false, 0, Part{}, false, 0},
@@ -132,6 +132,7 @@ func moreSamples() []Message {
 			Pruning: vclock.Dot{Origin: "edge-1~a", Seq: 7}},
 		Deliver{Attachment: 3, N: 2, Frames: []Frame{replacedFrame()}},
 		NodeReport{Node: "edge-1", Away: "edge-2,edge-3", AwayHash: 7},
+		Attach{Request: 1, Node: "edge-1", Instance: "p1", Cluster: "main", Part: Part{N: 1}, Room: firstPartBytes},
 	}
 }
 
@@ -443,7 +444,7 @@ func TestMessagesRefused(t *testing.T) {
 		Credit{}, Detach{}, Want{feedA, 0}, Want{Feed{"s1", ""}, 1}, Want{feedA, MaxSeq + 1}, HeadsAsk{"n", nil},
 		HeadsAsk{long, []Feed{feedA}}, ChainsAsk{"n", feedA, make([]vclock.Seq, MaxSeqsPerAsk+1)}, Refused{Request: 1},
 		Deliver{1, 1, nil, Plain}, Attach{Request: 1, Node: "n", Instance: "i", Cluster: "bad name"},
-		Attach{1, "n", "i", "c", "", false, []SpaceHeads{{Space: "b"}, {Space: "a"}}, 0, 0, false, 0, "", Part{}, 0},
+		Attach{1, "n", "i", "c", "", false, []SpaceHeads{{Space: "b"}, {Space: "a"}}, 0, 0, false, 0, "", Part{}, 0, 0},
 		Attached{1, 1, "s", "i", 1, 2, 4, nil, 0, false, 0, false, 0, Part{}, false, 0}, Receipts{make([]Receipt, MaxReceipts+1)},
 		Chains{Feed: feedA, Heads: []Head{{0, Chain{1}}}}, Chains{Feed: feedA, Folds: []Stretch{{Head{3, Chain{1}}, Head{3, Chain{1}}}}}, Upload{},
 	} {

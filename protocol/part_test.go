@@ -448,6 +448,7 @@ func TestMalformedParts(t *testing.T) {
 func TestPartsFitAMessage(t *testing.T) {
 	t.Parallel()
 	e, c := testEdge(t), testCore(t)
+	e.cfg.Peer = true // its parts are whole messages
 	theirs := newMemStore()
 	for i := range MaxFeedsPerAttach + 1 {
 		f := Feed{fmt.Sprintf("s%0*d", MaxNameBytes-1, i/4), vclock.Origin(fmt.Sprintf("w~%0*d", min(vclock.MaxOriginBytes, MaxNameBytes)-2, i))}

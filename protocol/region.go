@@ -29,7 +29,7 @@ func (e *Edge) compares(space string) bool {
 // regional is what an edge half knows of its region.
 type regional struct {
 	InRegion
-	fresh bool // the region has not answered an attach since the edge came there
+	fresh bool // the region has not answered a whole list of heads since the edge came there
 }
 
 func (e *Edge) inRegion(at Instant, in InRegion, out *EdgeOutput) {
@@ -47,6 +47,9 @@ func (e *Edge) inRegion(at Instant, in InRegion, out *EdgeOutput) {
 	e.region.InRegion = in
 	e.rejoin(at, out)
 }
+
+// awaitsRegion reports whether the feeds wait for the first answer of a region that is new to the edge.
+func (e *Edge) awaitsRegion() bool { return e.region.fresh && e.down.state != joined }
 
 func (e *Edge) admitted(space string) bool { return e.region.Admits == nil || e.region.Admits(space) }
 

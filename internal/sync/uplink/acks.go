@@ -81,7 +81,7 @@ func ConfirmedFeeds(r session.Reader, node string, near bool) (feeds []protocol.
 
 // acked tells the host that the core's quorum has a feed up to a number.
 func (u *Uplink) acked(a protocol.FeedSeq) {
-	if u.unproven != nil {
+	if u.unproven != nil && a.Space >= u.unproven.from {
 		u.unproven.Note(protocol.FeedSeq{Feed: a.Feed, Seq: max(a.Seq, u.unproven.seqs[a.Feed])})
 		return
 	}
@@ -92,20 +92,28 @@ func (u *Uplink) acked(a protocol.FeedSeq) {
 }
 
 // noteAcks passes on the confirmations of a step. While the link was down the core may have been restored, and may lack the
-// causes of a write that it confirms now. Only the answer to an attach tells that, so an edge holds confirmations back until then.
+// causes of a write that it confirms now. Another region may lack them too. Only the answer to an attach tells that, so an
+// edge holds the confirmations of a space back until that space is answered.
 func (u *Uplink) noteAcks(in protocol.EdgeInput, out *protocol.EdgeOutput) {
-	if _, linked := in.(protocol.LinkUp); linked && u.atEdge() {
-		u.unproven = cmp.Or(u.unproven, &Cursors{})
+	_, doubt := in.(protocol.LinkUp)
+	if region, is := in.(protocol.InRegion); is {
+		doubt, u.region = region.Name != u.region, region.Name
+	}
+	if doubt && u.atEdge() {
+		u.unproven = cmp.Or(u.unproven, &heldAcks{})
+		u.unproven.from = ""
 	}
 	for _, a := range out.Unacked {
 		if u.host.Unacked(a); u.unproven != nil && u.unproven.seqs[a.Feed] > a.Seq {
 			u.unproven.Note(a)
 		}
 	}
-	if held := u.unproven; held != nil && slices.ContainsFunc(out.Facts, endsList) {
-		u.unproven = nil
-		for _, a := range held.Take() {
-			u.acked(a)
+	for _, f := range out.Facts {
+		switch f := f.(type) {
+		case protocol.AttachGranted:
+			u.releaseAcks(f.Unanswered)
+		case protocol.PartAnswered:
+			u.releaseAcks(f.Unanswered)
 		}
 	}
 	for _, r := range out.Released {
@@ -114,6 +122,27 @@ func (u *Uplink) noteAcks(in protocol.EdgeInput, out *protocol.EdgeOutput) {
 		u.acked(r) // the stream may never say so: a neighbour carried it there, or we did before a restart
 	}
 	for _, a := range out.Acked {
+		u.acked(a)
+	}
+}
+
+// heldAcks are the confirmations that wait for the answer to an attach.
+type heldAcks struct {
+	Cursors
+	from string // the spaces before this one are answered
+}
+
+// releaseAcks passes on the held confirmations of the spaces that are answered.
+func (u *Uplink) releaseAcks(rest protocol.Unanswered) {
+	held := u.unproven
+	if held == nil {
+		return
+	}
+	held.from = rest.From
+	if rest.None() {
+		u.unproven = nil
+	}
+	for _, a := range held.Take() {
 		u.acked(a)
 	}
 }

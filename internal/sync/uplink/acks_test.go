@@ -97,6 +97,19 @@ func TestNoLevelCoreBeforeTheAttach(t *testing.T) {
 	step(protocol.LinkUp{}, protocol.EdgeOutput{Released: through(write, 2)}, false)
 	step(protocol.Wake{}, protocol.EdgeOutput{Facts: []protocol.Fact{protocol.AttachGranted{Unanswered: protocol.Unanswered{From: "a"}}}}, false)
 	step(protocol.Wake{}, protocol.EdgeOutput{Facts: []protocol.Fact{protocol.PartAnswered{N: 2}}}, true)
+
+	// Only the answer for the space of the write counts, also after a move to another region.
+	answered := func(before string) protocol.EdgeOutput {
+		return protocol.EdgeOutput{Facts: []protocol.Fact{protocol.PartAnswered{Unanswered: protocol.Unanswered{From: before}}}}
+	}
+	for _, in := range []protocol.EdgeInput{protocol.LinkUp{}, protocol.InRegion{Name: "eu"}, protocol.LinkUp{}} {
+		write.Seq++
+		step(in, protocol.EdgeOutput{Released: through(write, write.Seq)}, false)
+		step(protocol.Wake{}, answered(fixture.Space), false)
+		step(protocol.Wake{}, answered(fixture.Space+"2"), true)
+		write.Seq++
+		step(protocol.InRegion{Name: u.region}, protocol.EdgeOutput{Released: through(write, write.Seq)}, true)
+	}
 }
 
 // keeps notes how an uplink has its records committed.

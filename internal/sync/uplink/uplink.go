@@ -66,7 +66,8 @@ type Uplink struct {
 	cursors  Cursors
 	rebasing rebasing
 	kept     keptAcks
-	unproven *Cursors // confirmations that wait for an attach; nil if none have to. See noteAcks
+	unproven *heldAcks // nil if no confirmation has to wait. See noteAcks
+	region   string    // of the last InRegion
 	stores   storeHeads
 	alerts   alerts
 
