@@ -202,8 +202,6 @@ func (h deliveryHost) ViewAround(read func(session.Reader) (damage, err error)) 
 
 func (h deliveryHost) ChangedFeeds() []protocol.CoreInput { return h.d.progress.TakeCore() }
 
-func (h deliveryHost) Seed(heads []protocol.FeedHead) { h.d.progress.Seed(heads) }
-
 func (h deliveryHost) Now() protocol.Instant { return protocol.Instant(time.Since(h.d.started)) }
 
 func (h deliveryHost) Wall() uint64 { return uint64(max(time.Now().UnixMilli(), 0)) }

@@ -257,7 +257,6 @@ func TestLeftSpace(t *testing.T) {
 
 	c, theirs := testCore(t), Head{5, Chain{5}}
 	held := SpaceState{Space: feedA.Space, Feeds: []FeedState{{OriginHead{feedA.Origin, theirs}, Head{3, Chain{3}}, false}}}
-	stepC(t, c, 1, Advanced{Feeds: []FeedHead{{feedA, theirs}}, Quiet: true})
 	given := stepC(t, c, 2, AttachAsked{Attach: ask, Held: []SpaceState{held}, Ready: true})
 	more := stepC(t, c, 3, Advanced{Feeds: []FeedHead{{feedA, Head{6, Chain{6}}}}})
 	if len(given.Missing)+len(more.Missing) != 0 {

@@ -9,47 +9,34 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// coreFeed is what a core half knows of a feed.
+// coreFeed is a feed of which the store lacks ops. The core half keeps nothing of other feeds: each input brings the
+// heads that it needs.
 type coreFeed struct {
 	Feed
-	head    Head
-	gap     vclock.Seq // a frame from here on was seen; zero: nothing is missing
+	held    vclock.Seq // by the store
+	gap     vclock.Seq // a frame from here on was seen
 	tries   int        // wants sent for this gap
 	claimed bool       // the gap was told by an attached node, not seen in the stream
-}
-
-func (c *Core) feed(feed Feed) *coreFeed {
-	f := c.feeds[feed]
-	if f == nil {
-		f = &coreFeed{Feed: feed}
-		c.feeds[feed] = f
-	}
-	return f
 }
 
 // advanced takes new heads in: it sends receipts to the authors of the feeds,
 // and notes that attached nodes lack what came.
 func (c *Core) advanced(in Advanced, out *CoreOutput) error {
 	for _, h := range in.Feeds {
-		f := c.feeds[h.Feed]
-		if h.Seq > MaxSeq || f != nil && h.Seq < f.head.Seq {
+		if h.Seq > MaxSeq {
 			return fmt.Errorf("advanced %s %s to %d: %w", h.Space, h.Origin, h.Seq, ErrDisorder)
 		}
 	}
 	var receipts []Receipt
 	for _, h := range in.Feeds {
-		f := c.feed(h.Feed)
-		if h.Seq < f.head.Seq {
-			continue // listed twice
+		if f := c.feeds[h.Feed]; f != nil {
+			f.held = max(f.held, h.Seq)
+			if f.held+1 >= f.gap {
+				c.closeGap(f)
+			}
 		}
-		f.head = h.Head
-		if f.gap != 0 && f.head.Seq+1 >= f.gap {
-			c.closeGap(f)
-		}
-		c.markMissing(f)
-		if !in.Quiet {
-			receipts = append(receipts, c.receipt(f.Feed, f.head))
-		}
+		c.markMissing(h)
+		receipts = append(receipts, c.receipt(h.Feed, h.Head))
 	}
 	slices.SortStableFunc(receipts, func(a, b Receipt) int {
 		return strings.Compare(a.Origin.Node(), b.Origin.Node())
@@ -68,11 +55,9 @@ func (c *Core) advanced(in Advanced, out *CoreOutput) error {
 // replaced takes a feed's head back. Nodes that were sent more of it than is
 // held now attach anew, and say what they hold of the ops that were taken out.
 func (c *Core) replaced(in Replaced, out *CoreOutput) {
-	f := c.feed(in.Feed)
-	if in.Seq >= f.head.Seq {
-		return
+	if f := c.feeds[in.Feed]; f != nil {
+		f.held = min(f.held, in.Seq)
 	}
-	f.head = in.Head
 	for _, a := range c.takers(in.Space) {
 		if a.lines[in.Space].reached.At(in.Origin) > in.Seq {
 			out.send(ToNode, a.node, Detach{Attachment: a.id})
@@ -87,7 +72,7 @@ func (c *Core) receipt(f Feed, h Head) Receipt {
 
 // markMissing notes for everybody attached that the feed has grown. Who writes
 // the feed at present has it.
-func (c *Core) markMissing(f *coreFeed) {
+func (c *Core) markMissing(f FeedHead) {
 	for _, a := range c.spaces[f.Space] {
 		a.feedGrew(f)
 		c.offer(a)
@@ -109,10 +94,7 @@ func (c *Core) frameSeen(at Instant, in FrameSeen, out *CoreOutput) error {
 	if in.From == 0 || in.To < in.From || in.To > MaxSeq {
 		return fmt.Errorf("frame seen %s %s %d to %d: %w", in.Space, in.Origin, in.From, in.To, ErrMalformed)
 	}
-	held := Head{}
-	if f := c.feeds[in.Feed]; f != nil {
-		held = f.head
-	}
+	held := in.Held
 	if in.From <= held.Seq+1 && in.Meet != min(held.Seq, in.To) {
 		return fmt.Errorf("frame seen %s %s compared at %d: %w", in.Space, in.Origin, in.Meet, ErrDisorder)
 	}
@@ -136,15 +118,15 @@ func (c *Core) frameSeen(at Instant, in FrameSeen, out *CoreOutput) error {
 }
 
 func (c *Core) openGap(at Instant, in FrameSeen, held vclock.Seq, out *CoreOutput) {
-	f := c.feed(in.Feed)
-	if f.gap != 0 {
+	if c.feeds[in.Feed] != nil {
 		return
 	}
 	out.fact(GapFound{Feed: in.Feed, Held: held, From: in.From})
 	if c.cfg.Limits.Full(limits.Wants, c.wants.len(), MaxWants) {
 		return // a later frame of the feed shows the gap again
 	}
-	f.gap, f.tries, f.claimed = in.From, 0, false
+	f := &coreFeed{Feed: in.Feed, held: held, gap: in.From}
+	c.feeds[f.Feed] = f
 	c.wants.set(f, at)
 }
 
@@ -152,12 +134,12 @@ func (c *Core) openGap(at Instant, in FrameSeen, held vclock.Seq, out *CoreOutpu
 // and did not write it. As a rule the rest comes up the stream in a moment. If
 // it does not, because the stream hid it from us and shows it to others, the
 // nodes are asked to send it again; after some tries the claim is forgotten.
-func (c *Core) claimed(at Instant, feed Feed, through vclock.Seq) {
-	f := c.feed(feed)
-	if f.gap != 0 || through <= f.head.Seq || c.cfg.Limits.Full(limits.Wants, c.wants.len(), MaxWants) {
+func (c *Core) claimed(at Instant, feed Feed, held, through vclock.Seq) {
+	if through <= held || c.feeds[feed] != nil || c.cfg.Limits.Full(limits.Wants, c.wants.len(), MaxWants) {
 		return
 	}
-	f.gap, f.tries, f.claimed = through+1, c.cfg.WantSpread, true
+	f := &coreFeed{Feed: feed, held: held, gap: through + 1, tries: c.cfg.WantSpread, claimed: true}
+	c.feeds[feed] = f
 	c.wants.set(f, at.Later(2*c.cfg.WantEvery))
 }
 
@@ -165,7 +147,7 @@ func (c *Core) claimed(at Instant, feed Feed, through vclock.Seq) {
 const maxClaimWants = 8
 
 func (c *Core) closeGap(f *coreFeed) {
-	f.gap = 0
+	delete(c.feeds, f.Feed)
 	c.wants.remove(f)
 }
 
@@ -184,7 +166,7 @@ func (c *Core) pumpWants(at Instant, out *CoreOutput) {
 			c.closeGap(f)
 			continue
 		}
-		m := Want{Feed: f.Feed, From: f.head.Seq + 1}
+		m := Want{Feed: f.Feed, From: f.held + 1}
 		author := f.Origin.Node()
 		out.send(ToReceiving, author, m)
 		if f.tries >= c.cfg.WantSpread {
@@ -203,14 +185,10 @@ func (c *Core) pumpWants(at Instant, out *CoreOutput) {
 	}
 }
 
-func (c *Core) headsAsked(m HeadsAsk, out *CoreOutput) {
+func (c *Core) headsAsked(m HeadsAsked, out *CoreOutput) {
 	var list []Receipt
-	for _, feed := range m.Feeds {
-		var held Head
-		if f := c.feeds[feed]; f != nil {
-			held = f.head
-		}
-		list = append(list, c.receipt(feed, held))
+	for _, h := range m.Held {
+		list = append(list, c.receipt(h.Feed, h.Head))
 	}
 	for part := range slices.Chunk(list, c.cfg.Limits.Of(limits.Receipts, MaxReceipts)) {
 		out.send(ToReceiving, m.Node, Receipts{Receipts: part})

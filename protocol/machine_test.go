@@ -93,10 +93,9 @@ func TestVerdicts(t *testing.T) {
 		{"other content", other, Fork}, {"after other content", otherNext, Fork}, {"other beginning", prefix, Fork},
 	} {
 		core := testCore(t)
-		stepC(t, core, 1, Advanced{Feeds: []FeedHead{{feedA, held.Head()}}})
 		meet := min(2, c.f.To())
 		theirs, _ := c.f.ChainAt(meet)
-		in := FrameSeen{Feed: feedA, From: c.f.From, To: c.f.To(), Meet: meet, Theirs: theirs, Ours: mustChain(&held, meet)}
+		in := FrameSeen{Feed: feedA, Held: held.Head(), From: c.f.From, To: c.f.To(), Meet: meet, Theirs: theirs, Ours: mustChain(&held, meet)}
 		out := stepC(t, core, 2, in)
 		if out.Verdict != c.want {
 			t.Errorf("frame that is %s: %v, want %v", c.name, out.Verdict, c.want)
@@ -139,11 +138,6 @@ func TestFeedCutBack(t *testing.T) {
 	}
 	if _, ok := out.Send[0].Message.(Detach); !ok {
 		t.Errorf("Replaced sends %T, want a Detach", out.Send[0].Message)
-	}
-	other := NewFrame(feedA, Head{2, chain}, [][]byte{[]byte("X"), []byte("Y")})
-	stepC(t, c, 4, Advanced{Feeds: []FeedHead{{feedA, other.Head()}}})
-	if _, err := c.Step(5, Advanced{Feeds: []FeedHead{{feedA, Head{3, chain}}}}); !errors.Is(err, ErrDisorder) {
-		t.Errorf("Advanced backwards = %v, want ErrDisorder", err)
 	}
 }
 
@@ -321,7 +315,7 @@ func TestRefusedInputs(t *testing.T) {
 		want error
 	}{
 		{Received{Message: Attached{}}, ErrUnexpected}, {Received{Message: Attach{}}, ErrUnexpected},
-		{Advanced{Feeds: []FeedHead{{Feed{"s9", "x~a"}, Head{1, Chain{}}}, {feedA, Head{4, Chain{}}}}}, ErrDisorder},
+		{Advanced{Feeds: []FeedHead{{Feed{"s9", "x~a"}, Head{1, Chain{}}}, {feedA, Head{MaxSeq + 1, Chain{}}}}}, ErrDisorder},
 		{FrameSeen{Feed: feedA, From: 3, To: 2}, ErrMalformed}, {AttachAsked{Ready: true}, ErrMalformed},
 	} {
 		before := dumpCore(k)

@@ -54,9 +54,6 @@ func newPair(t fataler, ours, theirs *memStore, spaces ...string) *pair {
 	for _, f := range ours.feedsSorted() {
 		p.stepEdge(Persisted{Feed: f, Head: ours.head(f)})
 	}
-	for _, f := range theirs.feedsSorted() {
-		p.stepCore(Advanced{Feeds: []FeedHead{{f, theirs.head(f)}}, Quiet: true}, nil)
-	}
 	return p
 }
 
@@ -338,7 +335,7 @@ func TestWritesBetweenParts(t *testing.T) {
 	p.run(time.Second, func() bool { return p.parts == 2 })
 	for _, f := range []Feed{{"s0", "w~00"}, {"s1", "w~00"}, {"s1", "w~11"}, {"s2", "w~00"}} {
 		p.theirs.fill(f, 1)
-		p.stepCore(Advanced{Feeds: []FeedHead{{f, p.theirs.head(f)}}, Quiet: true}, nil)
+		p.stepCore(Advanced{Feeds: []FeedHead{{f, p.theirs.head(f)}}}, nil)
 	}
 	if !p.run(time.Second, func() bool { return p.ours.dump() == p.theirs.dump() }) || p.repeated > 0 {
 		t.Errorf("%d ops came twice, and the edge holds\n%s\nwant\n%s", p.repeated, p.ours.dump(), p.theirs.dump())

@@ -136,11 +136,6 @@ func (w *world) start(n *node) {
 		if n.core, err = NewCore(cc, rand.New(rand.NewPCG(w.rng.Uint64(), 3))); err != nil {
 			w.t.Fatal(err)
 		}
-		var heads []FeedHead
-		for _, f := range n.store.feedsSorted() {
-			heads = append(heads, FeedHead{f, n.store.head(f)})
-		}
-		w.stepCore(n, Advanced{Feeds: heads, Quiet: true})
 	}
 	for _, f := range n.store.feedsSorted() {
 		w.stepEdge(n, Persisted{Feed: f, Head: n.store.head(f), Released: n.released[f]})
@@ -376,7 +371,7 @@ func (w *world) consume(n *node) {
 			w.say("%s: lost %s %d-%d", n.name, f.Origin, f.From, f.To())
 			continue
 		}
-		in := FrameSeen{Feed: f.Feed, From: f.From, To: f.To()}
+		in := FrameSeen{Feed: f.Feed, Held: n.store.head(f.Feed), From: f.From, To: f.To()}
 		in.Meet = min(n.store.head(f.Feed).Seq, f.To())
 		in.Theirs, _ = f.ChainAt(in.Meet)
 		in.Ours, _ = n.store.chain(f.Feed, in.Meet)
@@ -522,6 +517,14 @@ func (w *world) arrive(from, to string, place Place, m Message) {
 	}
 	if a, ok := m.(Attach); ok {
 		w.stepCore(n, AttachAsked{Attach: a, Held: n.store.states(a), Ready: true})
+		return
+	}
+	if ask, ok := in.Message.(HeadsAsk); ok {
+		asked := HeadsAsked{Node: ask.Node}
+		for _, f := range ask.Feeds {
+			asked.Held = append(asked.Held, FeedHead{f, n.store.head(f)})
+		}
+		w.stepCore(n, asked)
 		return
 	}
 	w.stepCore(n, in)

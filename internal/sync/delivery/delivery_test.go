@@ -3,11 +3,13 @@ package delivery
 import (
 	"cmp"
 	"math/rand/v2"
+	"reflect"
 	"slices"
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/fixture"
+	"github.com/causeway-sync/causeway/internal/sync/origins"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -15,8 +17,9 @@ import (
 // deliveries is the host of a [Delivery] over a store in memory.
 type deliveries struct {
 	Host
-	stub  *fixture.Host
-	heads []protocol.FeedHead // that the machine was told
+	stub *fixture.Host
+	told []protocol.CoreInput // to the machine
+	sent []protocol.Message
 
 	asking   bool     // the peers
 	detached int      // attachments that were ended
@@ -30,6 +33,7 @@ func (d *deliveries) Now() protocol.Instant { return d.stub.Time }
 func (d *deliveries) Wake(protocol.Instant) {}
 
 func (d *deliveries) Send(s protocol.Send) {
+	d.sent = append(d.sent, s.Message)
 	if m, ok := s.Message.(protocol.Attached); ok {
 		d.answered = append(d.answered, m.Request)
 	}
@@ -51,15 +55,9 @@ func (d *deliveries) AskingPeers() bool { return d.asking }
 
 func (d *deliveries) Noticed(protocol.Fact) {}
 
-func (d *deliveries) Seed(heads []protocol.FeedHead) { d.stub.Changes.Seed(heads) }
-
 func (d *deliveries) View(read func(session.Reader) error) error { return d.stub.Disk.View(read) }
 
-func (d *deliveries) BeforeStep(in protocol.CoreInput) {
-	if in, ok := in.(protocol.Advanced); ok {
-		d.heads = append(d.heads, in.Feeds...)
-	}
-}
+func (d *deliveries) BeforeStep(in protocol.CoreInput) { d.told = append(d.told, in) }
 
 func (d *deliveries) Stepped(in protocol.CoreInput, _ *protocol.CoreOutput, err error) {
 	if err != nil {
@@ -67,25 +65,38 @@ func (d *deliveries) Stepped(in protocol.CoreInput, _ *protocol.CoreOutput, err 
 	}
 }
 
-// TestWriteWhileStarting: a client writes after the store was read and before the loop turns for the first
-// time. The machine is told of the older head first.
-func TestWriteWhileStarting(t *testing.T) {
+// A start tells the machine of no head. Receipts, gaps and forks go by the store.
+func TestHeadsComeFromTheStore(t *testing.T) {
 	t.Parallel()
 	host := &deliveries{stub: fixture.NewHost(t, "core-1")}
 	host.stub.Open(fixture.Space, "s1")
+	held := host.stub.Changes.Take()[0]
+	forked := protocol.NewFrame(protocol.Feed{Space: fixture.Space, Origin: "edge-1~a"}, protocol.Head{}, [][]byte{[]byte("x")})
+	host.stub.MustUpdate(func(tx session.Tx) error { return origins.KeepEvidence(tx, &forked) })
 	cfg := protocol.DefaultCoreConfig()
 	cfg.Node, cfg.Cluster, cfg.Incarnation = "core-1", "main", "i1"
 	d, err := New(host, cfg, 0, rand.New(rand.NewPCG(1, 2)))
 	if err == nil {
 		err = d.Start()
 	}
-	if err != nil {
-		t.Fatal(err)
+	if want := []protocol.CoreInput{protocol.Fence{Origin: "edge-1~a"}}; err != nil || !reflect.DeepEqual(host.told, want) {
+		t.Fatalf("the start tells the machine %+v, %v; want %+v", host.told, err, want)
 	}
-	host.stub.Open(fixture.Space, "s2")
-	d.Wake()
-	if len(host.heads) != 2 || host.heads[0].Seq >= host.heads[1].Seq {
-		t.Errorf("the machine was told %v, want the head of the start and the one behind it", host.heads)
+
+	host.stub.Time = 1
+	d.Input(
+		protocol.Received{Message: protocol.HeadsAsk{Node: "edge-1", Feeds: []protocol.Feed{held.Feed, forked.Feed}}},
+		protocol.FrameSeen{Feed: held.Feed, From: held.Seq + 2, To: held.Seq + 2},
+		protocol.FrameSeen{Feed: held.Feed, From: 1, To: held.Seq, Meet: held.Seq, Ours: held.Chain, Theirs: forked.Last},
+	)
+	receipt := protocol.Receipt{Feed: held.Feed, Head: held.Head, Store: "core-1", Incarnation: "i1"}
+	want := []protocol.Message{
+		protocol.Receipts{Receipts: []protocol.Receipt{receipt, {Feed: forked.Feed, Store: "core-1", Incarnation: "i1"}}},
+		protocol.Want{Feed: held.Feed, From: held.Seq + 1},
+		protocol.Receipts{Receipts: []protocol.Receipt{receipt}},
+	}
+	if !reflect.DeepEqual(host.sent, want) {
+		t.Errorf("sent are %+v, want %+v", host.sent, want)
 	}
 }
 

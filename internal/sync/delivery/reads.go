@@ -17,26 +17,22 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// CoreStart gives what the core half is told at the start: who is fenced, then
-// all heads that the store holds, with which [feedheads.Changes.Seed] begins.
-func CoreStart(r session.Reader) ([]protocol.CoreInput, error) {
-	fenced, err := replica.Fenced(r)
-	if err != nil {
-		return nil, err
+// HeadsAsked adds the store's heads to a question for them. It leaves out those that are damaged, and damage names one of
+// them, to be repaired.
+func HeadsAsked(r session.Reader, ask protocol.HeadsAsk) (in protocol.HeadsAsked, damage, err error) {
+	in.Node = ask.Node
+	for _, f := range ask.Feeds {
+		head, err := replica.HeadOf(r, f)
+		bad, err := storeread.SplitDamage(err)
+		if err != nil {
+			return in, nil, err
+		}
+		if bad == nil {
+			in.Held = append(in.Held, protocol.FeedHead{Feed: f, Head: head})
+		}
+		damage = cmp.Or(damage, bad)
 	}
-	var ins []protocol.CoreInput
-	for _, o := range fenced {
-		ins = append(ins, protocol.Fence{Origin: o})
-	}
-	all := protocol.Advanced{Quiet: true}
-	err = storeread.EachHead(r, func(h protocol.FeedHead) error {
-		all.Feeds = append(all.Feeds, h)
-		return nil
-	})
-	if err != nil {
-		return nil, fmt.Errorf("read heads: %w", err)
-	}
-	return append(ins, all), nil
+	return in, damage, nil
 }
 
 // Tolerates reports whether the core half may go on although it refused in

@@ -16,25 +16,6 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-func TestCoreStart(t *testing.T) {
-	t.Parallel()
-	p := fixture.NewPeer(t, "core-1")
-	p.Talk("s", 2)
-	forked := protocol.NewFrame(protocol.Feed{Space: fixture.Space, Origin: "edge-1~a"}, protocol.Head{}, [][]byte{[]byte("x")})
-	p.MustUpdate(func(tx session.Tx) error { return origins.KeepEvidence(tx, &forked) })
-	p.MustView(func(r session.Reader) error {
-		got, err := CoreStart(r)
-		want := []protocol.CoreInput{
-			protocol.Fence{Origin: "edge-1~a"},
-			protocol.Advanced{Quiet: true, Feeds: []protocol.FeedHead{{Feed: p.Feed(), Head: p.Head(p.Feed())}}},
-		}
-		if err != nil || !reflect.DeepEqual(got, want) {
-			t.Errorf("CoreStart = %+v, %v, want %+v", got, err, want)
-		}
-		return nil
-	})
-}
-
 // TestAttachOfFenced: evidence that another part of the node has kept counts too.
 func TestAttachOfFenced(t *testing.T) {
 	t.Parallel()
