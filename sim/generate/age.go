@@ -1,6 +1,8 @@
 package generate
 
 import (
+	"cmp"
+	"fmt"
 	"slices"
 	"time"
 
@@ -72,20 +74,36 @@ func (d *generator) returnWithUnsentOps() {
 	d.restart(d.writingEdge(), off)
 }
 
-// copyOfEndedFeed copies a running edge, which writes some more and restarts. The copy runs when a checkpoint has covered the
-// ended feed. If [generator.memorySnapshots] makes it a memory snapshot, it forks that feed.
+// copyOfEndedFeed copies a running edge, which writes some more and restarts. When a checkpoint has covered the ended feed, the
+// copy runs and writes while it is cut off. If [generator.memorySnapshots] makes it a memory snapshot, it forks that feed.
 func (d *generator) copyOfEndedFeed() {
 	p, edge := &d.plan, d.writingEdge()
-	copied := p.Length/8 + d.upTo(p.Length/8)
-	ended := copied + p.Length/8
-	f := plan.Fault{Kind: plan.Clone, At: ended + untilCovered + d.upTo(untilCovered), For: p.Length / 4, Nodes: []string{edge}, Silent: true}
-	if f.At >= p.Length {
+	copied := burstLength + d.upTo(p.Length/8)
+	ended := copied + burstLength
+	f := plan.Fault{Kind: plan.Clone, At: ended + untilCovered + d.upTo(untilCovered/2), For: p.Length / 4, Nodes: []string{edge}, Silent: true}
+	if f.At+burstLength >= p.Length {
 		return
 	}
-	f.Ago = f.At - copied
+	p.Wide, f.Ago = 1, f.At-copied
 	if d.oneIn(2) {
-		f.Kind, f.For = plan.Restore, time.Second
+		f.Kind, f.For = plan.Restore, 100*time.Millisecond
 	}
 	d.restart(edge, ended)
-	p.Faults = append(p.Faults, f)
+	p.Faults = append(p.Faults, f, plan.Fault{Kind: plan.Partition, At: f.At - time.Second, For: burstLength + time.Second, Nodes: f.Nodes})
+	for _, at := range []time.Duration{copied, ended, f.At} {
+		d.burstOfOpens(edge, at)
+	}
+}
+
+// burstLength is how long [generator.burstOfOpens] takes.
+const burstLength = 4 * time.Second
+
+// burstOfOpens has a client open a session at an edge every second. Such a write needs no earlier one to have got through.
+func (d *generator) burstOfOpens(edge string, from time.Duration) {
+	p := &d.plan
+	for at := from + time.Second; at < from+burstLength; at += time.Second {
+		p.Calls = append(p.Calls, plan.Call{At: at, Client: "age", Node: edge, Kind: plan.CallOpen, Space: "default",
+			Session: fmt.Sprint("day-", at.Milliseconds())})
+	}
+	slices.SortStableFunc(p.Calls, func(a, b plan.Call) int { return cmp.Compare(a.At, b.At) })
 }

@@ -74,7 +74,7 @@ func (d *generator) ahead() (lags bool) {
 // checkpoints has the core of some plans write checkpoints for a few origins. Plans of the first seeds stay as they
 // were: tests name them.
 func (d *generator) checkpoints() {
-	if d.seed > 1<<20 && d.oneIn(3) {
+	if d.seed > 1<<20 && d.plan.Wide == 0 && d.oneIn(3) {
 		d.plan.Wide = 1 + d.rng.IntN(3)
 	}
 }

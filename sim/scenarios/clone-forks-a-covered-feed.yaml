@@ -15,4 +15,4 @@ faults:
   - {at: 90s, for: 50s, clone: {nodes: till, ago: 75s, memory: true, no_rtc: true}}
 expect:
   acked: 100
-  facts: [forked, ops_reissued]
+  facts: [covered_feed_forked, ops_reissued]

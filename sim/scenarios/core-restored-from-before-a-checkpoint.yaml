@@ -16,4 +16,4 @@ faults:
   - {at: 105s, stream_away:}
 expect:
   acked: 100
-  facts: [store_replaced, checkpoint_lacking]
+  facts: [feed_covered, store_replaced, checkpoint_lacking]

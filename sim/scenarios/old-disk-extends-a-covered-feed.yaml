@@ -16,4 +16,7 @@ faults:
   - {at: 140s, for: 30s, clone: {nodes: kiosk, ago: 41s}}
 expect:
   acked: 100
+  facts: [feed_covered]
+  counts:
+    - {of: ended_feed_grew, at_least: 9} # two feeds, at the five or six other nodes
   without: [forked, equivocation]

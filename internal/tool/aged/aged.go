@@ -20,6 +20,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/store/inventory"
+	"github.com/causeway-sync/causeway/internal/sync/feedheads"
 	"github.com/causeway-sync/causeway/internal/sync/sweep"
 	"github.com/causeway-sync/causeway/protocol/replica"
 )
@@ -72,7 +73,17 @@ func ageShop(tx session.Tx, shop, starts int) error {
 			return err
 		}
 	}
-	return nil
+	return putBaseline(tx, Space(shop))
+}
+
+// putBaseline makes the latest checkpoint of a space its baseline, as a running node has done long ago.
+func putBaseline(tx session.Tx, space string) error {
+	c, damage, err := feedheads.NextBaseline(tx, space)
+	err = errors.Join(damage, err)
+	for more := c.ID != (session.CheckpointID{}); more && err == nil; {
+		more, err = feedheads.Rebase(tx, space, c, "", false) // no feed is the node's own
+	}
+	return err
 }
 
 // putCheckpoints writes the checkpoints that are due in a space. A real core has written them over the years, so a node must not

@@ -43,13 +43,9 @@ func TestReplicaReadsWhatFillWrote(t *testing.T) {
 		if err != nil || len(due) > 0 {
 			t.Errorf("%d checkpoints are due, %v", len(due), err)
 		}
-		held, err := replica.Vector(tx, last)
-		if err != nil {
-			return err
-		}
-		version, err := session.CheckpointsOf(tx, last).Shorten("", held)
-		if want := 1 + starts%session.WideVersion; err != nil || version.Beyond.Len() != want {
-			t.Errorf("%d feeds go beyond the checkpoint, %v, want %d", version.Beyond.Len(), err, want)
+		_, differing, err := replica.Differing(tx, last)
+		if want := 1 + starts%session.WideVersion; err != nil || len(differing) != want {
+			t.Errorf("%d feeds differ from the baseline, %v, want %d", len(differing), err, want)
 		}
 		totals, err := replica.Count(tx, last)
 		if want := (replica.Totals{Ops: starts*aged.OpsPerFeed + uint64(heads[0].Head.Seq)}); totals != want {
