@@ -194,3 +194,25 @@ func TestUnreadableBaselineStopsTheAttach(t *testing.T) {
 		t.Errorf("the attach lists %v, want %v", ask.Spaces[0].Feeds, held)
 	}
 }
+
+// The core half asks for its first read with the baseline, and ends the attachment if that is unreadable or a feed of it is cut.
+func TestLineWithABaseline(t *testing.T) {
+	t.Parallel()
+	id, covered := session.CheckpointID{1}, Feed{"s", "edge-2~a"}
+	for _, cut := range []bool{false, true} {
+		c := testCore(t)
+		ask := attachOf("edge-1", false, SpaceHeads{Space: "s", Checkpoint: id})
+		granted := sent[Attached](t, stepC(t, c, 1, AttachAsked{Attach: ask, Ready: true, Held: []SpaceState{{Space: "s", Checkpoint: id}}}).Send)
+		reads := stepC(t, c, 2, Advanced{Feeds: []FeedHead{{covered, headAt(4)}}}).Missing
+		if len(reads) != 1 || reads[0].Baseline != id {
+			t.Fatalf("got the reads %+v, want one with the baseline", reads)
+		}
+		var in CoreInput = Read{Attachment: granted.Attachment, Space: "s", NoBaseline: true}
+		if cut {
+			in = Replaced{covered, headAt(1)}
+		}
+		if got := sent[Detach](t, stepC(t, c, 3, in).Send); got.Attachment != granted.Attachment {
+			t.Errorf("%T ends attachment %d, want %d", in, got.Attachment, granted.Attachment)
+		}
+	}
+}

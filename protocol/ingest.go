@@ -59,7 +59,7 @@ func (c *Core) replaced(in Replaced, out *CoreOutput) {
 		f.held = min(f.held, in.Seq)
 	}
 	for _, a := range c.takers(in.Space) {
-		if a.lines[in.Space].reached.At(in.Origin) > in.Seq {
+		if a.lines[in.Space].mayReach(in.Origin, in.Seq+1) {
 			out.send(ToNode, a.node, Detach{Attachment: a.id})
 			c.drop(a, "feed cut", out)
 		}

@@ -67,6 +67,7 @@ type Reads struct {
 	// These outlast an input.
 	arrivals    replica.Arrivals
 	checkpoints feedheads.CheckpointCache
+	expanded    expansion
 	limits      *limits.Set
 	placement   protocol.Placement // may be nil
 }
