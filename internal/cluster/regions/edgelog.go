@@ -72,7 +72,7 @@ func (s *Service) tellEdges(to, ask string, now time.Time) edgesTold {
 	placed := s.cfg.Own.Map()
 	if l.latest == nil || l.placed != placed {
 		l.name, l.placed = fmt.Sprintf("%s%016x.", cursorMark, rand.Uint64()), placed
-		l.latest, l.changes, l.listedAt = map[string]*edgeChange{}, nil, time.Time{}
+		l.latest, l.changes, l.listed, l.listedAt = map[string]*edgeChange{}, nil, nil, time.Time{}
 	}
 	if now.Sub(l.listedAt) >= relistEvery {
 		l.update(s.cfg.Edges(), now)
@@ -85,6 +85,7 @@ func (s *Service) tellEdges(to, ask string, now time.Time) edgesTold {
 
 // update logs how a list of all edges differs from the log; l.mu is held.
 func (l *edgeLog) update(edges []service.EdgeStatus, now time.Time) {
+	before, stayed := l.listed, 0
 	l.listed, l.listedAt = edges, now
 	add := func(c *edgeChange) {
 		l.last++
@@ -96,7 +97,11 @@ func (l *edgeLog) update(edges []service.EdgeStatus, now time.Time) {
 		e := &edges[i]
 		e.Past, e.Attached = nil, false
 		c := l.latest[e.Node]
-		if c == nil || c.gone || !sameState(&c.edge, e) {
+		known := c != nil && !c.gone
+		if known {
+			stayed++
+		}
+		if !known || !sameState(&c.edge, e) {
 			add(&edgeChange{edge: *e})
 		} else if now.Sub(c.compared) >= countsEvery {
 			c.compared = now
@@ -105,12 +110,14 @@ func (l *edgeLog) update(edges []service.EdgeStatus, now time.Time) {
 			}
 		}
 	}
-	for name, c := range l.latest {
-		if _, listed := findEdge(edges, name); !listed && !c.gone {
-			add(&edgeChange{edge: service.EdgeStatus{Node: name}, gone: true})
+	for i := 0; i < len(before) && stayed < len(before); i++ {
+		if _, listed := findEdge(edges, before[i].Node); !listed {
+			add(&edgeChange{edge: service.EdgeStatus{Node: before[i].Node}, gone: true})
 		}
 	}
-	l.changes = slices.DeleteFunc(l.changes, func(c *edgeChange) bool { return l.latest[c.edge.Node] != c })
+	if len(l.changes) > len(l.latest) {
+		l.changes = slices.DeleteFunc(l.changes, func(c *edgeChange) bool { return l.latest[c.edge.Node] != c })
+	}
 }
 
 // findEdge is a binary search in a list that is sorted by name.
