@@ -1,6 +1,10 @@
 package core
 
 import (
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/cluster/reports"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -13,4 +17,9 @@ func (c *Core) leads() func(space string) bool {
 	return func(space string) bool {
 		return c.own.Map().IsHome(c.region(), space) && led[protocol.Partition(space, c.cfg.Partitions)]
 	}
+}
+
+func (c role) RolloutReports() []service.RolloutReport {
+	known := reports.Known{Edges: c.Edges(), Members: c.members(), Unheard: c.unheardSinceRestore(), Placed: c.placed()}
+	return c.reports.ForRollouts(known, time.Now())
 }

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"hash/fnv"
+	"slices"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/rollout"
@@ -22,8 +23,8 @@ const rolloutEvery = 2 * time.Second
 
 // rollingOut is what is known of the rollout.
 type rollingOut struct {
-	most map[string]uint64       // the largest share that was decided, by version
-	told map[string]rollout.Edge // what edges reported last, by lane
+	most map[string]rollout.Version // all shares that were decided, joined, by version
+	told map[string]rollout.Edge    // what edges reported last, by lane
 }
 
 // rollouts has people start versions at drawn nodes, applications at all edges use them, and the core spread them.
@@ -31,7 +32,7 @@ func (w *world) rollouts() {
 	if w.plan.Rollouts == 0 {
 		return
 	}
-	w.rolling = rollingOut{most: map[string]uint64{}, told: map[string]rollout.Edge{}}
+	w.rolling = rollingOut{most: map[string]rollout.Version{}, told: map[string]rollout.Edge{}}
 	rng := plan.Rand(w.seed, "rollouts")
 	for i := range w.plan.Rollouts {
 		n, at := w.nodes[rng.IntN(len(w.nodes))], time.Duration(rng.Int64N(int64(max(w.plan.Length, 1))))
@@ -106,7 +107,8 @@ func (n *node) useVersion() {
 	moved := own.Give(v)
 	if v != nil {
 		n.w.judged["only the share of a rollout has its newest version"]++
-		if v.ID == list[len(list)-1].ID && rollout.Place(placing, n.name) >= n.w.rolling.most[v.ID] {
+		most, place := n.w.rolling.most[v.ID], rollout.Place(placing, n.name)
+		if v.ID == list[len(list)-1].ID && place >= most.Below && !slices.Contains(most.Also, place) {
 			n.w.problem("only the share of a rollout has its newest version", n.lane, "%s uses %s", n.lane, v.ID)
 		}
 		if !own.Good && !own.Has(v.ID) {
@@ -150,7 +152,8 @@ func (n *node) spreadVersion() {
 	if c == nil {
 		return
 	}
-	n.w.rolling.most[c.ID] = max(n.w.rolling.most[c.ID], c.Below)
+	most := n.w.rolling.most[c.ID]
+	n.w.rolling.most[c.ID] = rollout.Version{Below: max(most.Below, c.Below), Also: append(most.Also, c.Also...)}
 	if c.Back != "" {
 		n.w.facts["version_back"]++
 	}

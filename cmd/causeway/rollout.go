@@ -31,7 +31,7 @@ type wanted struct {
 	Content string   `yaml:"content"` // the new version, instead of a file
 	Steps   []string `yaml:"steps"`   // SHARE:HOLD, percent of the edges and for how long, like 10:10m
 	Bad     int      `yaml:"bad"`     // percent of the edges that may refuse it
-	Heard   int      `yaml:"heard"`   // percent of the attached edges that must say that it is good
+	Heard   int      `yaml:"heard"`   // percent of the step's edges that must say that it is good
 	Silent  bool     `yaml:"silent"`  // applications say nothing: only time counts
 }
 
@@ -49,7 +49,7 @@ func (w *wanted) bind(fs *flag.FlagSet) {
 		func(s string) error { w.Steps = listed(s); return nil })
 	fs.Lookup("steps").DefValue = strings.Join(w.Steps, ",")
 	fs.IntVar(&w.Bad, "bad", w.Bad, "`PERCENT` roll back if more than this share of the edges reject the version")
-	fs.IntVar(&w.Heard, "heard", w.Heard, "`PERCENT` share of the connected edges that must report the version as good before the next step")
+	fs.IntVar(&w.Heard, "heard", w.Heard, "`PERCENT` share of a step's edges, connected or not, that must report the version as good before the next step")
 	fs.BoolVar(&w.Silent, "silent", false, "advance by time alone, for applications that do not report on versions")
 }
 

@@ -6,36 +6,16 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/causeway-sync/causeway/client"
-	"github.com/causeway-sync/causeway/internal/rollout"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
+	"github.com/causeway-sync/causeway/internal/service"
 )
 
-// rolloutState is what is shown of a rollout.
-type rolloutState struct {
-	Name     string
-	Versions []rolloutVersion
-	Edges    []rolloutEdge
-	Others   int `json:"other_edges"`
-}
-
-type rolloutEdge struct {
-	Node, Version, Refused, Why string
-	Here, OK                    bool
-}
-
-type rolloutVersion struct {
-	ID, State, Why string
-	Share          int
-	Since          time.Time
-	Count          *struct{ Edges, Good, Refused int }
-	Behind         []string
-}
+// rolloutState lays out the node's answer. The words are the node's.
+type rolloutState service.Rollout
 
 func rolloutStatus(ctx context.Context, args []string, std streams) error {
 	var node nodeFlags
@@ -112,7 +92,7 @@ func listRollouts(ctx context.Context, c *client.Client, space string, asJSON bo
 	for i := range all.Rollouts {
 		r := &all.Rollouts[i]
 		if len(r.Versions) > 1 { // the newest, and the one that edges are behind
-			older := slices.DeleteFunc(r.Versions[1:], func(v rolloutVersion) bool { return len(v.Behind) == 0 })
+			older := slices.DeleteFunc(r.Versions[1:], func(v service.RolloutVersion) bool { return len(v.Behind) == 0 })
 			r.Versions = r.Versions[:1+len(older)]
 		}
 		if err := printRolloutLines(out, r.versionLines()); err != nil {
@@ -131,15 +111,6 @@ func showRollout(ctx context.Context, c *client.Client, call client.Call, std st
 	return printRolloutLines(std.out, at.versionLines())
 }
 
-// someNames lists the first few names, and counts the rest.
-func someNames(names []string) string {
-	const most = 5
-	if len(names) <= most {
-		return strings.Join(names, ", ")
-	}
-	return fmt.Sprintf("%s and %d more", strings.Join(names[:most], ", "), len(names)-most)
-}
-
 func printRolloutLines(out io.Writer, lines []string) error {
 	for _, line := range lines {
 		if _, err := fmt.Fprintln(out, plain(line)); err != nil {
@@ -152,18 +123,9 @@ func printRolloutLines(out io.Writer, lines []string) error {
 // versionLines has a line for each version.
 func (r *rolloutState) versionLines() (lines []string) {
 	for _, v := range r.Versions {
-		line := fmt.Sprintf("%s  %s  %s", r.Name, v.ID, v.State)
-		if v.Share > 0 {
-			line += fmt.Sprintf(" at %d %%, since %s", v.Share, printTime(v.Since))
-		}
-		if v.Count != nil && v.Share > 0 {
-			line += fmt.Sprintf("; %d edges: %d good, %d refused", v.Count.Edges, v.Count.Good, v.Count.Refused)
-		}
-		if len(v.Behind) > 0 {
-			line += "; not in use at " + someNames(v.Behind)
-		}
-		if v.Why != "" {
-			line += ": " + v.Why
+		line := fmt.Sprintf("%s  %s  %s", r.Name, v.ID, cmp.Or(v.Summary, v.State))
+		if v.Share > 0 && v.Since != nil {
+			line += " (since " + printTime(*v.Since) + ")"
 		}
 		lines = append(lines, line)
 	}
@@ -178,97 +140,41 @@ const (
 // edgeLines has a line for each edge, or for each that uses a version. For a large fleet it has a summary, unless all is set.
 func (r *rolloutState) edgeLines(all bool, using string) (lines []string) {
 	if using == "" && !all && len(r.Edges) > rolloutEdgesListed {
-		lines = slices.Concat(r.countLines(), r.troubleLines())
+		for _, g := range r.Groups {
+			lines = append(lines, rolloutRow(cmp.Or(g.Version, "none"), g.Summary))
+		}
+		lines = append(lines, r.troubleLines()...)
 		lines = append(lines, fmt.Sprintf("--using VERSION lists the edges of a version, and --all lists all %d", len(r.Edges)))
 	} else {
 		for _, e := range r.Edges {
-			if using == "" || using == e.uses() {
-				lines = append(lines, r.edgeLine(e))
+			if using == "" || using == cmp.Or(e.Version, "none") {
+				lines = append(lines, rolloutRow(e.Node, cmp.Or(e.Summary, e.Version)))
 			}
 		}
 	}
 	if using != "" && len(lines) == 0 {
 		lines = append(lines, "no edge uses "+using)
 	}
-	if r.Others > 0 {
-		lines = append(lines, fmt.Sprintf("edges that do not follow this rollout: %d; each needs the space and model_settings", r.Others))
-	}
-	return lines
-}
-
-// countLines counts the edges of each version, the largest group first.
-func (r *rolloutState) countLines() (lines []string) {
-	edges, good, away := map[string]int{}, map[string]int{}, map[string]int{}
-	for _, e := range r.Edges {
-		edges[e.uses()]++
-		if e.OK {
-			good[e.uses()]++
-		}
-		if !e.Here {
-			away[e.uses()]++
-		}
-	}
-	largestFirst := func(a, b string) int { return cmp.Or(cmp.Compare(edges[b], edges[a]), cmp.Compare(a, b)) }
-	for _, v := range slices.SortedFunc(maps.Keys(edges), largestFirst) {
-		lines = append(lines, fmt.Sprintf("  %-16s in use at %d: %d good, %d away", v, edges[v], good[v], away[v]))
-	}
-	return lines
+	return append(lines, r.Notes...)
 }
 
 // troubleLines lists the first edges that have refused the newest version, that wait, or that lack the complete version.
-func (r *rolloutState) troubleLines() (lines []string) {
-	behind := map[string]bool{}
-	for _, v := range r.Versions {
-		for _, node := range v.Behind {
-			behind[node] = true
+func (r *rolloutState) troubleLines() []string {
+	var rows []string
+	for _, trouble := range []string{"refused", "waits", "behind"} {
+		for _, e := range r.Edges {
+			if e.Trouble == trouble {
+				rows = append(rows, rolloutRow(e.Node, e.Summary))
+			}
 		}
 	}
-	var refusing, waiting, lacking []rolloutEdge
-	for _, e := range r.Edges {
-		switch {
-		case len(r.Versions) > 0 && e.Refused == r.Versions[0].ID:
-			refusing = append(refusing, e)
-		case r.waits(e):
-			waiting = append(waiting, e)
-		case behind[e.Node]:
-			lacking = append(lacking, e)
-		}
-	}
-	worst := slices.Concat(refusing, waiting, lacking)
-	if len(worst) == 0 {
+	if len(rows) == 0 {
 		return nil
 	}
-	lines = append(lines, fmt.Sprintf("in trouble: %d refused the newest version, %d wait, %d more lack the complete version",
-		len(refusing), len(waiting), len(lacking)))
-	for _, e := range worst[:min(len(worst), rolloutWorstListed)] {
-		lines = append(lines, r.edgeLine(e))
+	if len(rows) > rolloutWorstListed {
+		rows = append(rows[:rolloutWorstListed], fmt.Sprintf("  and %d more", len(rows)-rolloutWorstListed))
 	}
-	if len(worst) > rolloutWorstListed {
-		lines = append(lines, fmt.Sprintf("  and %d more", len(worst)-rolloutWorstListed))
-	}
-	return lines
+	return append([]string{r.Trouble}, rows...)
 }
 
-func (e rolloutEdge) uses() string { return cmp.Or(e.Version, "none") }
-
-// waits reports whether an edge cannot try a version yet. In other rollouts, a reason without a refusal is an old one.
-func (r *rolloutState) waits(e rolloutEdge) bool {
-	return r.Name == rollout.Models && e.Refused == "" && e.Why != ""
-}
-
-func (r *rolloutState) edgeLine(e rolloutEdge) string {
-	line := fmt.Sprintf("  %-16s %s", e.Node, e.uses())
-	if e.OK {
-		line += "  good"
-	}
-	if !e.Here {
-		line += "  away"
-	}
-	if e.Refused != "" {
-		line += "  refused " + e.Refused + ": " + e.Why
-	}
-	if r.waits(e) {
-		line += "  " + e.Why
-	}
-	return line
-}
+func rolloutRow(name, text string) string { return fmt.Sprintf("  %-16s %s", name, text) }

@@ -14,23 +14,22 @@ import (
 
 func TestRolloutStatusOfALargeFleet(t *testing.T) {
 	t.Parallel()
-	state := service.Rollout{Name: rollout.Models, Others: 3,
-		Versions: []service.RolloutVersion{{ID: "v2", State: "complete"}, {ID: "v1", State: "complete"}}}
+	plan := rollout.Plan{Steps: []rollout.Step{{Share: 100, Hold: "1m"}}}
+	versions := []rollout.Version{{ID: "v1", Plan: plan, Begun: 2, Below: 1 << 32}, {ID: "v2", Plan: plan, Begun: 2, Below: 1 << 32}}
+	var edges []rollout.Edge
 	for i := range 2000 {
-		e := service.RolloutEdge{Node: fmt.Sprintf("shop-%04d", i), Here: true, Version: "v2", OK: true}
+		e := rollout.Edge{Node: fmt.Sprintf("shop-%04d", i), Here: true, Version: "v2", Good: true}
 		switch {
 		case i < 25:
 			e.Version, e.Here = "v1", false
 		case i == 1000:
-			e.Version, e.OK, e.Why = "", false, "v2 waits: no answer"
+			e.Version, e.Good, e.Why = "", false, "v2 waits: no answer"
 		case i == 1999:
 			e.Version, e.Refused, e.Why = "v1", "v2", "no such model"
 		}
-		if e.Version != "v2" {
-			state.Versions[0].Behind = append(state.Versions[0].Behind, e.Node)
-		}
-		state.Edges = append(state.Edges, e)
+		edges = append(edges, e)
 	}
+	state := service.RolloutOf("fleet", rollout.Models, versions, edges, true, 3)
 	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", "application/json")
 		if err := json.NewEncoder(w).Encode(state); err != nil {
@@ -43,7 +42,8 @@ func TestRolloutStatusOfALargeFleet(t *testing.T) {
 		lines int
 		has   []string
 	}{
-		{"", 19, []string{"in use at 1973: 1973 good, 0 away", "in use at 26: 26 good, 25 away",
+		{"", 19, []string{"v2  complete at 100 %; 2000 edges: 1973 good, 1 refused, 25 away; not in use at shop-0000,",
+			"in use at 1973: 1973 good, 0 away", "in use at 26: 26 good, 25 away",
 			"1 refused the newest version, 1 wait, 25 more lack the complete version\n  shop-1999", "v2 waits: no answer",
 			"and 17 more", "--all lists all 2000", "do not follow this rollout: 3"}},
 		{"--all", 2003, []string{"shop-0500"}},

@@ -52,9 +52,9 @@ func (h partHost) FileLinks() filekeeper.Links { return h.role.FileLinks() }
 
 func (h partHost) IsCore() bool { return isCore(h.role) }
 
-func (h partHost) Edges() []service.EdgeStatus {
+func (h partHost) RolloutReports() []service.RolloutReport {
 	if core, ok := h.role.(CoreRole); ok {
-		return core.Edges()
+		return core.RolloutReports()
 	}
 	return nil
 }

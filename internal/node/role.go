@@ -57,6 +57,8 @@ type CoreRole interface {
 
 	// Edges returns the latest report of each edge, in all regions, by name.
 	Edges() []service.EdgeStatus
+	// RolloutReports describes the edges of all regions, except those that are retired or revoked.
+	RolloutReports() []service.RolloutReport
 	// EdgesUsing returns those of some edges that may write to one of the spaces.
 	EdgesUsing(edges []service.EdgeStatus, spaces []string) []service.EdgeStatus
 	// EdgesHeard reports whether the edges of a space have sent their writes up to a time.

@@ -18,7 +18,7 @@ func Using(rollout, node string, list []Version, refused func(id string) bool) *
 		switch {
 		case v.Back != "", !newest && !v.Everywhere(), newest && node == "" && !v.Complete():
 			continue
-		case v.Below < everybody && Place(rollout, node) >= v.Below:
+		case v.Below < everybody && !v.Reaches(Place(rollout, node)):
 			continue
 		}
 		if !refused(v.ID) {
@@ -31,10 +31,17 @@ func Using(rollout, node string, list []Version, refused func(id string) bool) *
 	return last
 }
 
-// Edge is what an edge reports of a rollout that is used there.
+// LongAbsence is how long an edge may be away, or its applications may not ask for a version, and the edge still counts.
+// It covers a shop that closes over a holiday.
+const LongAbsence = 7 * 24 * time.Hour
+
+// Edge is what the core knows of an edge that uses a rollout.
 type Edge struct {
 	Node    string
 	Here    bool   // it is attached, or was some minutes ago
+	Gone    bool   // it has been away for [LongAbsence], and counts for nothing
+	Unheard bool   // the core has lost its report, so it is only presumed to use the rollout
+	Old     bool   // it runs release 0.7.0, which does not read [Version.Also]
 	Version string // that it uses
 	Good    bool   // the application said so of that version
 	Refused string // version that the application refused last
@@ -56,43 +63,15 @@ func Behind(list []Version, edges []Edge) (complete *Version, nodes []string) {
 	for i := range edges {
 		e := &edges[i]
 		tries := list[newest].Running() && e.Version == list[newest].ID
-		if !tries && (e.Version != complete.ID || e.Refused == complete.ID) {
+		if !tries && !e.Unheard && (e.Version != complete.ID || e.Refused == complete.ID) {
 			nodes = append(nodes, e.Node)
 		}
 	}
 	return complete, nodes
 }
 
-// Tally counts the edges of a version's share that are here.
-type Tally struct {
-	Edges   int `json:"edges" doc:"to which the version has come, and that are attached or were some minutes ago"`
-	Good    int `json:"good" doc:"whose application said that the version is good"`
-	Refused int `json:"refused"`
-
-	why string // of one that refused it
-}
-
-// Count counts the edges in the share of a version.
-func (v *Version) Count(rollout string, edges []Edge) (t Tally) {
-	for i := range edges {
-		e := &edges[i]
-		if !e.Here || Place(rollout, e.Node) >= v.Below {
-			continue
-		}
-		t.Edges++
-		switch {
-		case e.Refused == v.ID:
-			t.Refused++
-			t.why = cmp.Or(t.why, e.Node+": "+e.Why)
-		case e.Version == v.ID && e.Good:
-			t.Good++
-		}
-	}
-	return t
-}
-
 // Next decides what becomes of the newest version, given all edges whose applications use the rollout; nil: it stays
-// as it is. Edges that are away neither help nor block, and silence is no success.
+// as it is. Edges count whether they are here or not, and silence is no success.
 func Next(rollout string, list []Version, edges []Edge, now time.Time) *Change {
 	if len(list) == 0 || !list[len(list)-1].Running() {
 		return nil
@@ -101,62 +80,30 @@ func Next(rollout string, list []Version, edges []Edge, now time.Time) *Change {
 	if v.Begun == 0 && !v.Paused {
 		return v.begin(1, rollout, edges, now)
 	}
-	t := v.Count(rollout, edges)
+	t, _ := v.Count(rollout, edges)
 	if t.Refused > 0 && t.Refused*100 > v.Plan.Bad*t.Edges {
 		return &Change{ID: v.ID, Back: fmt.Sprintf("%d of %d edges refused it; %s", t.Refused, t.Edges, t.why)}
 	}
 	if v.Paused {
 		return nil
 	}
-	over := !now.Before(v.At.Add(v.hold()))
-	if now.Before(v.At) || t.Edges == 0 && v.missesAll(rollout, edges, over) { // at first: the clock was ahead when the step began
+	if now.Before(v.At) { // the clock was ahead when the step began
 		return v.begin(v.Begun, rollout, edges, now)
 	}
-	good := v.Plan.Silent || t.Good > 0 && t.Good*100 >= v.Plan.Heard*t.Edges
-	if !good || !over {
+	over := !now.Before(v.At.Add(v.hold()))
+	if 2*t.Edges <= t.size || over && t.Edges == t.Away { // half of the share has left the fleet, or nobody tries the version
+		again := v.begin(v.Begun, rollout, edges, now)
+		if t.fleet > 0 && (again.Below != v.Below || !slices.Equal(again.Also, v.Also)) {
+			return again
+		}
+	}
+	switch needed := v.Needed(t); {
+	case !over:
 		return nil
+	case t.Good >= needed:
+		return v.begin(v.Begun+1, rollout, edges, now)
+	case t.Away > 0 && 2*t.fleetHere >= t.fleet: // while most edges sleep, substitutes would add to a share that is about to wake up
+		return v.substitute(needed-(t.Edges-t.Away), rollout, edges, now)
 	}
-	return v.begin(v.Begun+1, rollout, edges, now)
-}
-
-// missesAll reports whether others have to try a version, as there is nobody in its share, or all there are away until the step is over.
-func (v *Version) missesAll(rollout string, edges []Edge, over bool) bool {
-	others, some := false, false
-	for i := range edges {
-		if Place(rollout, edges[i].Node) < v.Below {
-			some = true
-		} else {
-			others = others || edges[i].Here
-		}
-	}
-	return others && (over || !some)
-}
-
-// begin begins a step; the one behind the last completes the version. The share is one of all known edges. If all of it are
-// away, the first one that is here tries the version too.
-func (v *Version) begin(step int, rollout string, edges []Edge, now time.Time) *Change {
-	c := &Change{ID: v.ID, Begun: step, Below: everybody, At: now, All: step >= len(v.Plan.Steps)}
-	share := v.Plan.Steps[min(step, len(v.Plan.Steps))-1].Share
-	if share == 100 {
-		return c
-	}
-	c.Below = everybody / 100 * uint64(share)
-	var places []uint64
-	first := uint64(everybody) // of those that are here
-	for i := range edges {
-		place := Place(rollout, edges[i].Node)
-		places = append(places, place)
-		if edges[i].Here {
-			first = min(first, place)
-		}
-	}
-	if n := len(places); n > 0 {
-		slices.Sort(places)
-		c.Below = places[(n*share+99)/100-1] + 1
-	}
-	if first < everybody {
-		c.Below = max(c.Below, first+1)
-	}
-	c.Below = max(c.Below, v.Below)
-	return c
+	return nil
 }

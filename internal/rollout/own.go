@@ -19,6 +19,8 @@ type Own struct {
 	// Approved lists the versions that an application called good, the latest at the end. The node can return to them
 	// without a new approval. It is nil in what earlier releases stored: see [Own.Review].
 	Approved []string `json:"approved,omitzero"`
+	// Idle is for how long the node has run since an application asked for the version or judged it, up to [LongAbsence].
+	Idle time.Duration `json:"idle,omitempty"`
 	// Worked is only for the rollout [Models].
 	Worked Worked `json:"worked,omitempty"`
 }
@@ -77,6 +79,9 @@ func (o *Own) Give(v *Version) bool {
 	o.Version, o.Good, o.Waited = id, slices.Contains(o.Approved, id), 0
 	return true
 }
+
+// InUse reports whether the node counts as one that uses the rollout.
+func (o *Own) InUse() bool { return o.Idle < LongAbsence }
 
 // Has reports whether a version was refused.
 func (o *Own) Has(id string) bool { return slices.Contains(o.Refused, id) }

@@ -16,7 +16,7 @@ const (
 type Plan struct {
 	Steps []Step `json:"steps" doc:"to ever larger shares of the edges; the last one is to all"`
 	Bad   int    `json:"bad" doc:"percent of the edges in the share that may refuse the version; with more it goes back everywhere"`
-	Heard int    `json:"heard" doc:"percent of the attached edges in the share that must have said that it is good, before the next step"`
+	Heard int    `json:"heard" doc:"percent of the edges in the share, attached or not, that must have said that it is good, before the next step"`
 	// Silent is for applications that say nothing of their health: time alone counts then.
 	Silent bool `json:"silent,omitempty" doc:"applications do not say whether the version is good: only time counts"`
 	// Learn has what edges learn from a complete version become the next one.
@@ -42,6 +42,14 @@ func (l *Learn) Due(updates int, began, now time.Time) bool {
 type Step struct {
 	Share int    `json:"share" doc:"percent of the edges"`
 	Hold  string `json:"hold" doc:"until the next step, and how long an application may take to say that the version is good; like 10m"`
+}
+
+// share returns the percentage of a step, counted from 1. The step behind the last has 100, and step 0 has none.
+func (p Plan) share(step int) int {
+	if step == 0 {
+		return 0
+	}
+	return p.Steps[min(step, len(p.Steps))-1].Share
 }
 
 // DefaultPlan is for who says nothing: a tenth of the edges, half of them, all.

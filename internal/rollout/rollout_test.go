@@ -59,23 +59,29 @@ type fleet struct {
 	context  map[string]map[string]json.RawMessage
 	messages []session.Message
 	edges    []*site
-	most     map[string]uint64 // the largest share of each version
+	most     map[string]uint64   // the largest threshold of each version
+	also     map[string][]uint64 // all places that were listed for each version
+	read     []Version           // of the context and the messages; nil after a change
 }
 
 // site is an edge with an application.
 type site struct {
-	name  string
-	cut   bool
-	own   Own
-	likes func(version string) bool
-	sees  []Version
+	name      string
+	place     uint64
+	cut       bool
+	gone, old bool // see [Edge]
+	own       Own
+	likes     func(version string) bool
+	sees      []Version
 }
 
 func newFleet(t *testing.T, edges int) *fleet {
 	t.Helper()
-	f := &fleet{t: t, now: time.Unix(1e9, 0), context: map[string]map[string]json.RawMessage{}, most: map[string]uint64{}}
+	f := &fleet{t: t, now: time.Unix(1e9, 0), context: map[string]map[string]json.RawMessage{}, most: map[string]uint64{},
+		also: map[string][]uint64{}}
 	for i := range edges {
-		f.edges = append(f.edges, &site{name: fmt.Sprintf("edge-%d", i), likes: func(string) bool { return true }})
+		node := fmt.Sprintf("edge-%d", i)
+		f.edges = append(f.edges, &site{name: node, place: Place(name, node), likes: func(string) bool { return true }})
 	}
 	return f
 }
@@ -86,22 +92,27 @@ func (f *fleet) start(id string, p Plan) {
 		f.t.Fatal(err)
 	}
 	f.messages = append(f.messages, session.Message{ID: id, Metadata: b})
+	f.read = nil
 }
 
 func (f *fleet) versions() []Version {
 	f.t.Helper()
+	if f.read != nil {
+		return f.read
+	}
 	b, err := json.Marshal(f.context)
 	if err != nil {
 		f.t.Fatal(err)
 	}
-	return Read(b, f.messages)
+	f.read = Read(b, f.messages)
+	return f.read
 }
 
 // pass lets time pass: edges use what they see, applications speak, the core decides.
 func (f *fleet) pass(d time.Duration) {
 	f.t.Helper()
 	f.now = f.now.Add(d)
-	var told []Edge
+	told := make([]Edge, 0, len(f.edges))
 	list := f.versions()
 	for _, e := range f.edges {
 		if !e.cut {
@@ -109,13 +120,13 @@ func (f *fleet) pass(d time.Duration) {
 		}
 		v := Using(name, e.name, e.sees, e.own.Has)
 		e.own.Give(v)
-		if v != nil && v.ID == e.sees[len(e.sees)-1].ID && Place(name, e.name) >= f.most[v.ID] {
+		if v != nil && v.ID == e.sees[len(e.sees)-1].ID && e.place >= f.most[v.ID] && !slices.Contains(f.also[v.ID], e.place) {
 			f.t.Fatalf("%s uses %s, which is for others", e.name, v.ID)
 		}
-		if v != nil {
+		if v != nil && (!e.own.Good || !e.likes(v.ID)) {
 			e.own.Judge(v.ID, e.likes(v.ID), "worse")
 		}
-		report := Edge{Node: e.name, Here: !e.cut, Version: e.own.Version, Good: e.own.Good, Why: e.own.Why}
+		report := Edge{Node: e.name, Here: !e.cut, Gone: e.gone, Old: e.old, Version: e.own.Version, Good: e.own.Good, Why: e.own.Why}
 		if n := len(e.own.Refused); n > 0 && !e.cut {
 			report.Refused = e.own.Refused[n-1]
 		}
@@ -128,7 +139,12 @@ func (f *fleet) pass(d time.Duration) {
 	if c.Back == "" && c.Below < f.most[c.ID] {
 		f.t.Fatalf("the share of %s shrinks to %d", c.ID, c.Below)
 	}
-	f.most[c.ID] = max(f.most[c.ID], c.Below)
+	for _, place := range f.also[c.ID] {
+		if c.Back == "" && place >= c.Below && !slices.Contains(c.Also, place) {
+			f.t.Fatalf("the edge at %d leaves the share of %s", place, c.ID)
+		}
+	}
+	f.most[c.ID], f.also[c.ID], f.read = max(f.most[c.ID], c.Below), append(f.also[c.ID], c.Also...), nil
 	var patch map[string]map[string]json.RawMessage
 	if err := json.Unmarshal(c.Patch(), &patch); err != nil {
 		f.t.Fatal(err)

@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/rollout/fedavg"
@@ -12,13 +13,14 @@ import (
 )
 
 // Version is one version and how far it went. What the core decides is written to the session's context under the
-// id, as {"step": [1, 429496730, 1767225600000], "back": "why", "paused": true}.
+// id, as {"step": [1, 429496730, 1767225600000], "also": [3000000000], "back": "why", "paused": true}.
 type Version struct {
 	ID   string
 	Plan Plan
 	// Begun is how many steps have begun. It is one more than there are when the version is complete.
 	Begun int
-	Below uint64 // edges whose [Place] is below it use the version
+	Below uint64   // edges whose [Place] is below it use the version
+	Also  []uint64 // the places of further edges that use it, in ascending order
 	At    time.Time
 	// Back is why the version was taken back; empty: it was not.
 	Back   string
@@ -50,6 +52,15 @@ func (v *Version) Everywhere() bool { return v.Begun >= len(v.Plan.Steps) && v.B
 // Running reports whether the version goes to more and more edges.
 func (v *Version) Running() bool { return v.Begun <= len(v.Plan.Steps) && v.Back == "" }
 
+// Reaches reports whether the edge at a [Place] is in the version's share.
+func (v *Version) Reaches(place uint64) bool {
+	_, listed := slices.BinarySearch(v.Also, place)
+	return listed || place < v.Below
+}
+
+// Share returns the percentage of the present step, or 0 before the first one.
+func (v *Version) Share() int { return v.Plan.share(v.Begun) }
+
 // hold is how long the present step stays.
 func (v *Version) hold() time.Duration {
 	d, _ := time.ParseDuration(v.Plan.Steps[min(max(v.Begun, 1), len(v.Plan.Steps))-1].Hold) // Read has checked it
@@ -59,7 +70,8 @@ func (v *Version) hold() time.Duration {
 // progress is a version's part of the context.
 type progress struct {
 	Step   *[3]uint64 `json:"step,omitempty"` // one value, so that what is written at the same time does not mix
-	All    bool       `json:"all,omitempty"`  // it came to all edges
+	Also   []uint64   `json:"also,omitzero"`
+	All    bool       `json:"all,omitempty"` // it came to all edges
 	Back   string     `json:"back,omitempty"`
 	Paused bool       `json:"paused,omitempty"`
 }
@@ -93,6 +105,7 @@ func Read(context json.RawMessage, messages []session.Message) []Version {
 		if p.Step != nil {
 			v.Begun, v.Below, v.At = int(min(p.Step[0], MaxSteps+1)), p.Step[1], time.UnixMilli(int64(p.Step[2]))
 		}
+		v.Also = slices.Sorted(slices.Values(p.Also))
 		v.Back, v.Paused = p.Back, p.Paused
 		list = append(list, v)
 	}
@@ -117,6 +130,7 @@ type Change struct {
 	ID    string
 	Begun int
 	Below uint64
+	Also  []uint64 // replaces the stored list, unless it is nil
 	At    time.Time
 	Back  string   // if not empty, nothing else counts
 	All   bool     // it comes to all edges
@@ -125,7 +139,7 @@ type Change struct {
 
 // Patch gives the merge patch for the context that writes the change down.
 func (c *Change) Patch() []byte {
-	p := progress{Back: c.Back, All: c.All}
+	p := progress{Back: c.Back, Also: c.Also, All: c.All}
 	if c.Back == "" {
 		p.Step = &[3]uint64{uint64(c.Begun), c.Below, uint64(c.At.UnixMilli())}
 	}

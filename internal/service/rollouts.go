@@ -41,6 +41,16 @@ type Rollout struct {
 	Versions []RolloutVersion `json:"versions" doc:"the newest first, back to the last complete one"`
 	Edges    []RolloutEdge    `json:"edges,omitempty" doc:"that use the rollout; an edge tells only of itself"`
 	Others   int              `json:"other_edges,omitempty" doc:"for settings.models at a core node: how many edges do not follow the rollout"`
+
+	Groups  []RolloutGroup `json:"groups,omitempty" doc:"the edges by the version that they use, the largest group first"`
+	Trouble string         `json:"trouble,omitempty" doc:"counts the edges that have trouble, in words"`
+	Notes   []string       `json:"notes,omitempty" doc:"about edges that do not count, in words"`
+}
+
+// RolloutGroup describes the edges that use one version.
+type RolloutGroup struct {
+	Version string `json:"version,omitempty" doc:"absent: none"`
+	Summary string `json:"summary" doc:"how many edges use it, have called it good, and are away, in words"`
 }
 
 // RolloutVersion is a version and how far it went.
@@ -52,6 +62,8 @@ type RolloutVersion struct {
 	Why   string         `json:"why,omitempty" doc:"it was taken back"`
 	Plan  rollout.Plan   `json:"plan"`
 	Count *rollout.Tally `json:"count,omitempty" doc:"told by core nodes"`
+
+	Summary string `json:"summary" doc:"the state, the count and what the step waits for, in words"`
 
 	Behind []string `json:"behind,omitempty" doc:"of the newest complete version: edges that have refused it, or use neither it nor a newer one that is spreading"`
 
@@ -66,11 +78,28 @@ type RolloutEdge struct {
 	OK      bool   `json:"ok" doc:"its application said so of that version"`
 	Refused string `json:"refused,omitempty" doc:"version that it refused last"`
 	Why     string `json:"why,omitempty" doc:"it refused that version; without refused: why a version is not in use yet"`
+
+	Standing   rollout.Standing `json:"standing,omitempty" enum:"good,refused,pending,away,replaced" doc:"in the newest version's count; replaced: a substitute counts for it; absent: it is outside the share"`
+	LongAbsent bool             `json:"long_absent,omitempty" doc:"it has been away for a week, and does not count"`
+	Unheard    bool             `json:"unheard,omitempty" doc:"the core node has no current report of it, and presumes that it uses the rollout"`
+	Trouble    string           `json:"trouble,omitempty" enum:"refused,waits,behind" doc:"it refused the newest version, cannot try a version yet, or lacks the complete one"`
+	Summary    string           `json:"summary" doc:"all of this in words"`
+}
+
+// RolloutReport is what a core node knows of an edge's rollouts. [rollout.Edge] explains the flags.
+type RolloutReport struct {
+	Node            string
+	Here, Gone, Old bool
+	Uses            []RolloutUse
+	// MayUse is nil if Uses is current. Otherwise it reports whether the edge can use the rollouts of a space.
+	MayUse func(space string) bool
 }
 
 // RolloutOf describes a rollout; count says that all edges are known. place is by which the rollout places nodes.
-func RolloutOf(place, name string, list []rollout.Version, edges []rollout.Edge, count bool) Rollout {
-	out := Rollout{Name: name, Versions: []RolloutVersion{}}
+// others is [Rollout.Others].
+func RolloutOf(place, name string, list []rollout.Version, edges []rollout.Edge, count bool, others int) Rollout {
+	out := Rollout{Name: name, Versions: []RolloutVersion{}, Others: others}
+	standings := make([]rollout.Standing, len(edges))
 	complete, behind := rollout.Behind(list, edges)
 	for i := range slices.Backward(list) {
 		v := &list[i]
@@ -90,20 +119,24 @@ func RolloutOf(place, name string, list []rollout.Version, edges []rollout.Edge,
 		if v.Begun > 0 {
 			shown.Since = new(v.At.UTC())
 			if shown.State != "back" {
-				shown.Share = v.Plan.Steps[min(v.Begun, len(v.Plan.Steps))-1].Share
+				shown.Share = v.Share()
 			}
 		}
 		if count && i == len(list)-1 {
-			shown.Count = new(v.Count(place, edges))
+			shown.Count = new(rollout.Tally)
+			*shown.Count, standings = v.Count(place, edges)
 		}
 		if v == complete {
 			shown.Behind = behind
 		}
+		shown.Summary = shown.summary(v)
 		out.Versions = append(out.Versions, shown)
 	}
-	for _, e := range edges {
-		out.Edges = append(out.Edges, RolloutEdge{e.Node, e.Here, e.Version, e.Good, e.Refused, e.Why})
+	for i, e := range edges {
+		out.Edges = append(out.Edges, RolloutEdge{Node: e.Node, Here: e.Here, Version: e.Version, OK: e.Good, Refused: e.Refused, Why: e.Why,
+			Standing: standings[i], LongAbsent: e.Gone, Unheard: e.Unheard})
 	}
+	out.describeEdges(behind)
 	return out
 }
 

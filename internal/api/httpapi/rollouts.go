@@ -36,7 +36,7 @@ type (
 		Content any            `json:"content" doc:"any JSON, or parts with a file of the session rollout:NAME"`
 		Steps   []rollout.Step `json:"steps,omitempty" doc:"absent: 10 % for 10m, 50 % for 30m, 100 % for 30m"`
 		Bad     *int           `json:"bad,omitempty" doc:"percent of the edges in the share that may refuse the version; absent: 2"`
-		Heard   *int           `json:"heard,omitempty" doc:"percent of the attached edges in the share that must say that it is good; absent: 80"`
+		Heard   *int           `json:"heard,omitempty" doc:"percent of the edges in the share, attached or not, that must say that it is good; absent: 80"`
 		Silent  bool           `json:"silent,omitempty" doc:"applications say nothing: only time counts"`
 		Learn   *rollout.Learn `json:"learn,omitempty" doc:"edges train the version, and the mean of their updates is the next one"`
 		Again   bool           `json:"again,omitempty" doc:"start although it is the newest version already"`

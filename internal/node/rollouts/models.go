@@ -2,7 +2,6 @@ package rollouts
 
 import (
 	"context"
-	"time"
 
 	"github.com/causeway-sync/causeway/internal/rollout"
 	"github.com/causeway-sync/causeway/protocol"
@@ -27,11 +26,7 @@ func (r *Manager) entry(at topic) *rolloutUse {
 func (r *Manager) Expect(space, id string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	use := r.entry(topic{space, id})
-	if use.asked.IsZero() {
-		r.moved.Ring()
-	}
-	use.asked = time.Now()
+	r.ask(r.entry(topic{space, id}))
 }
 
 // FollowModels notes that the node follows the rollout in a space, and returns the versions that have worked.

@@ -6,6 +6,7 @@
 package rollouts
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
@@ -27,8 +28,8 @@ import (
 type Node interface {
 	// IsCore reports whether this is a core node. Only those decide about rollouts.
 	IsCore() bool
-	// Edges returns what the edges have reported to a core node.
-	Edges() []service.EdgeStatus
+	// RolloutReports returns what a core node knows of the edges.
+	RolloutReports() []service.RolloutReport
 	Write(ctx context.Context, cmd session.Command, level service.Durability) (service.Answer, error)
 	Messages(ctx context.Context, space, id string, q service.MessageQuery) (page []session.Message, next string, err error)
 	MessageByID(ctx context.Context, space, id, message string) (session.Message, error)
@@ -81,20 +82,28 @@ type topic struct{ space, session string }
 
 // rolloutUse is a rollout that applications of this node use.
 type rolloutUse struct {
-	own   rollout.Own
-	asked time.Time // when one asked last; zero: not since the start
-	list  []rollout.Version
+	own       rollout.Own
+	asked     bool          // an application has asked since the start
+	savedIdle time.Duration // own.Idle in the store
+	list      []rollout.Version
 }
 
-// usedFor is how long a rollout counts as used here after an application asked for its version.
-const usedFor = time.Hour
+// ask notes that an application uses the rollout. It needs r.mu.
+func (r *Manager) ask(use *rolloutUse) {
+	if !use.asked || !use.own.InUse() {
+		r.moved.Ring()
+	}
+	use.asked, use.own.Idle = true, 0
+}
 
 // Open reads which versions the applications of the named node used in its last run.
 func Open(name string, n Node, files Files, log *slog.Logger) (*Manager, error) {
 	r := &Manager{name: name, node: n, files: files, log: log, moved: lifecycle.NewBell(),
 		used: make(map[topic]*rolloutUse), known: make(map[topic]time.Time), tidied: make(map[topic]string)}
 	return r, n.View(func(v session.Reader) error {
-		return rollout.Kept(v, func(space, id string, own rollout.Own) { r.used[topic{space, id}] = &rolloutUse{own: own} })
+		return rollout.Kept(v, func(space, id string, own rollout.Own) {
+			r.used[topic{space, id}] = &rolloutUse{own: own, savedIdle: own.Idle}
+		})
 	})
 }
 
@@ -136,7 +145,8 @@ func (r *Manager) use(ctx context.Context, at topic) (*rolloutUse, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	use := r.entry(at)
-	use.asked, use.list = time.Now(), list
+	use.list = list
+	r.ask(use)
 	return use, nil
 }
 
@@ -176,6 +186,7 @@ func (r *Manager) save(ctx context.Context, at topic) error {
 	return r.node.Update(ctx, func(tx session.Tx) error {
 		r.mu.Lock()
 		own := r.used[at].own
+		r.used[at].savedIdle = own.Idle
 		r.mu.Unlock()
 		return own.Keep(tx, at.space, at.session)
 	})
@@ -188,7 +199,7 @@ func (r *Manager) JudgeVersion(ctx context.Context, space, id string, j service.
 	use := r.used[at]
 	counts := use != nil && use.own.Judge(j.Version, j.OK, shorten(j.Why))
 	if counts {
-		use.asked = time.Now()
+		r.ask(use)
 	}
 	r.mu.Unlock()
 	if !counts {
@@ -227,11 +238,15 @@ func (r *Manager) Run(ctx context.Context) error {
 // restart again and again must be refused in the end.
 const waitsSaved = time.Minute
 
+// idleSaved is by how much the stored [rollout.Own.Idle] may be wrong.
+const idleSaved = time.Hour
+
 func (r *Manager) saveWaits(ctx context.Context) {
 	r.mu.Lock()
 	var open []topic
 	for at, use := range r.used {
-		if use.own.Version != "" && !use.own.Good && !use.asked.IsZero() {
+		unjudged := use.own.Version != "" && !use.own.Good && use.asked
+		if unjudged || (use.own.Idle-use.savedIdle).Abs() >= idleSaved {
 			open = append(open, at)
 		}
 	}
@@ -249,6 +264,7 @@ func (r *Manager) overdue(waited time.Duration) map[topic]string {
 	defer r.mu.Unlock()
 	over := make(map[topic]string)
 	for at, use := range r.used {
+		use.own.Idle = min(use.own.Idle+waited, rollout.LongAbsence)
 		if at.rollout() == rollout.Models { // the node itself judges it, and an absent model server is no fault of a version
 			continue
 		}
@@ -264,14 +280,27 @@ func (r *Manager) overdue(waited time.Duration) map[topic]string {
 // Moved has a value when there is news in [Manager.InUse].
 func (r *Manager) Moved() <-chan struct{} { return r.moved }
 
-// InUse says which versions the applications of this node use, for the core.
+// InUse says which versions the applications of this node use, for the core. If a report has no room for all rollouts, it has
+// those that were used last.
 func (r *Manager) InUse() []protocol.RolloutUse {
+	list := slices.DeleteFunc(r.usedLastFirst(), func(u protocol.RolloutUse) bool { return r.node.Carried(u.Space) != nil })
+	list = list[:min(len(list), protocol.MaxRollouts)]
+	slices.SortFunc(list, compareUses)
+	return list
+}
+
+func compareUses(a, b protocol.RolloutUse) int {
+	return cmp.Or(cmp.Compare(a.Space, b.Space), cmp.Compare(a.Session, b.Session))
+}
+
+// usedLastFirst lists the rollouts that are in use, also those that were asked for before the node's start.
+func (r *Manager) usedLastFirst() []protocol.RolloutUse {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	var list []protocol.RolloutUse
 	for at, use := range r.used {
 		models := at.rollout() == rollout.Models
-		if time.Since(use.asked) > usedFor || models && at.space != r.modelSpace {
+		if !use.own.InUse() || models && at.space != r.modelSpace {
 			continue
 		}
 		told := protocol.RolloutUse{Space: at.space, Session: at.session, Version: use.own.Version, Good: use.own.Good, Why: use.own.Why}
@@ -288,28 +317,9 @@ func (r *Manager) InUse() []protocol.RolloutUse {
 		}
 		list = append(list, told)
 	}
-	slices.SortFunc(list, func(a, b protocol.RolloutUse) int {
-		return strings.Compare(a.Space+"\x00"+a.Session, b.Space+"\x00"+b.Session)
-	})
-	return list[:min(len(list), protocol.MaxRollouts)]
-}
-
-// awayAfter is how long an edge counts that is cut off: what it said holds over a short cut, and when core nodes have restarted.
-const awayAfter = 5 * time.Minute
-
-// edgesOf gives the edges that use a rollout.
-func (r *Manager) edgesOf(at topic, all []service.EdgeStatus) []rollout.Edge {
-	var edges []rollout.Edge
-	for i := range all {
-		for _, use := range all[i].Rollouts {
-			if use.Space == at.space && use.Session == at.session {
-				here := all[i].Core != "" || r.node.Wall().Sub(all[i].Heard) < awayAfter
-				edges = append(edges, rollout.Edge{Node: all[i].Node, Here: here, Version: use.Version,
-					Good: use.Good, Refused: use.Refused, Why: use.Why})
-			}
-		}
-	}
-	return edges
+	idle := func(u protocol.RolloutUse) time.Duration { return r.used[topic{u.Space, u.Session}].own.Idle }
+	slices.SortFunc(list, func(a, b protocol.RolloutUse) int { return cmp.Or(cmp.Compare(idle(a), idle(b)), compareUses(a, b)) })
+	return list
 }
 
 // Rollout implements [service.Rollouts].
@@ -319,16 +329,15 @@ func (r *Manager) Rollout(ctx context.Context, space, id string) (service.Rollou
 	if err != nil {
 		return service.Rollout{}, err
 	}
-	all := r.node.Edges()
+	all := r.node.RolloutReports()
 	if !r.node.IsCore() {
-		all = []service.EdgeStatus{{Node: r.name, Heard: r.node.Wall(), Rollouts: r.InUse()}}
+		all = []service.RolloutReport{{Node: r.name, Here: true, Uses: r.InUse()}}
 	}
-	edges := r.edgesOf(at, all)
-	shown := service.RolloutOf(at.name(), at.rollout(), list, edges, r.node.IsCore())
+	edges, others := fleetOf(all).edges(at), 0
 	if r.node.IsCore() && at.rollout() == rollout.Models {
-		shown.Others = len(all) - len(edges)
+		others = countOthers(all, edges)
 	}
-	return shown, nil
+	return service.RolloutOf(at.name(), at.rollout(), list, edges, r.node.IsCore(), others), nil
 }
 
 const namesPage = 64
@@ -405,12 +414,13 @@ func (r *Manager) spread(ctx context.Context, leads func() func(space string) bo
 	if len(due) == 0 {
 		return
 	}
-	ours, edges := leads(), r.node.Edges()
+	ours := leads()
+	known := sync.OnceValue(func() fleet { return fleetOf(r.node.RolloutReports()) }) // only a running version needs the edges
 	for _, at := range due {
 		if !ours(at.space) {
 			continue
 		}
-		err := r.decide(ctx, at, edges)
+		err := r.decide(ctx, at, known)
 		r.mu.Lock()
 		switch {
 		case errors.Is(err, session.ErrNoSession), errors.Is(err, session.ErrSessionErased), errors.Is(err, session.ErrSessionExpired):
@@ -424,16 +434,22 @@ func (r *Manager) spread(ctx context.Context, leads func() func(space string) bo
 }
 
 // decide writes down what becomes of the newest version of a rollout, if anything does.
-func (r *Manager) decide(ctx context.Context, at topic, edges []service.EdgeStatus) error {
+func (r *Manager) decide(ctx context.Context, at topic, known func() fleet) error {
 	list, old, err := r.versions(ctx, at)
 	if err != nil {
 		return err
 	}
-	change := rollout.Next(at.name(), list, r.edgesOf(at, edges), r.node.Wall())
-	if change == nil {
-		if n := len(list); n > 0 && list[n-1].Complete() && slices.ContainsFunc(list, func(v rollout.Version) bool { return v.Plan.Learn != nil }) {
+	if len(list) == 0 {
+		return nil
+	}
+	if newest := &list[len(list)-1]; !newest.Running() {
+		if newest.Complete() && slices.ContainsFunc(list, func(v rollout.Version) bool { return v.Plan.Learn != nil }) {
 			r.learnAside(ctx, at, list)
 		}
+		return nil
+	}
+	change := rollout.Next(at.name(), list, known().edges(at), r.node.Wall())
+	if change == nil {
 		return nil
 	}
 	change.Old = old
