@@ -73,9 +73,6 @@ func newOffice(t *testing.T, ours, theirs *memStore, line lane) *office {
 	for _, f := range ours.feedsSorted() {
 		o.stepEdge(Persisted{Feed: f, Head: ours.head(f)})
 	}
-	for _, f := range theirs.feedsSorted() {
-		o.stepCore(Advanced{Feeds: []FeedHead{{f, theirs.head(f)}}, Quiet: true}, nil)
-	}
 	return o
 }
 
