@@ -15,7 +15,10 @@ import (
 // the feeds that differ from it. Every other feed is covered. In a space without a baseline all feeds differ.
 //
 // Invariant: a covered feed has exactly the head that the baseline gives it, and the core has confirmed all its ops.
-// The commit that changes either fact calls [Uncover]. The index may list a feed that does not differ.
+// The commit that changes either fact lists the feed. The index may list a feed that does not differ.
+//
+// An entry holds a copy of the feed's head, so that a start reads the index in one scan. An entry that is empty or
+// damaged still lists its feed, and the head is then looked up.
 
 // rebaseBatch is how many entries of the index one call of [Rebase] changes.
 const rebaseBatch = 1000
@@ -51,16 +54,33 @@ func Covered(r session.Reader, f protocol.Feed) (bool, error) {
 	return entry == nil && err == nil, err
 }
 
-// Uncover lists a feed among those that differ from the baseline.
-func Uncover(tx session.Tx, f protocol.Feed) error {
-	covered, err := Covered(tx, f)
-	if err != nil || !covered {
+// listHead puts a feed into the index with its new head, if the space has a baseline.
+func listHead(tx session.Tx, f protocol.Feed, h protocol.Head) error {
+	id, err := Baseline(tx, f.Space)
+	if err != nil || id == (session.CheckpointID{}) {
 		return err
 	}
-	return tx.Put(differingKey(f), nil)
+	return tx.Put(differingKey(f), appendHead(nil, h))
 }
 
-// UncoverBehind is [Uncover] for a feed of which the core has confirmed only the ops up to a number, if the store has more.
+// ListedHead returns the index's copy of a feed's head. It is zero if there is none that can be read.
+func ListedHead(r session.Reader, f protocol.Feed) (protocol.Head, error) {
+	id, err := Baseline(r, f.Space)
+	if err != nil || id == (session.CheckpointID{}) {
+		return protocol.Head{}, err
+	}
+	key := differingKey(f)
+	entry, err := r.Get(key)
+	if err != nil && !errors.Is(err, session.ErrCorrupt) {
+		return protocol.Head{}, err
+	}
+	if head, damage := decodeHead(key, entry); damage == nil {
+		return head, nil
+	}
+	return protocol.Head{}, nil
+}
+
+// UncoverBehind lists a feed of which the core has confirmed only the ops up to a number, if the store has more.
 func UncoverBehind(tx session.Tx, confirmed protocol.FeedSeq) error {
 	covered, err := Covered(tx, confirmed.Feed)
 	if err != nil || !covered {
@@ -84,13 +104,16 @@ func Differing(r session.Reader, space string) (id session.CheckpointID, heads [
 		heads, err = Heads(r, space)
 		return id, heads, err
 	}
-	origins, err := listedOrigins(r, space)
+	entries, err := readIndex(r, space)
 	if err != nil {
 		return id, nil, err
 	}
-	heads = make([]protocol.FeedHead, len(origins))
-	for i, origin := range origins {
-		heads[i].Feed = protocol.Feed{Space: space, Origin: origin}
+	heads = make([]protocol.FeedHead, len(entries))
+	for i, e := range entries {
+		heads[i] = protocol.FeedHead{Feed: protocol.Feed{Space: space, Origin: e.Origin}, Head: e.Head}
+		if e.copied {
+			continue
+		}
 		if heads[i].Head, err = HeadOf(r, heads[i].Feed); err != nil {
 			return id, nil, err
 		}
@@ -98,35 +121,38 @@ func Differing(r session.Reader, space string) (id session.CheckpointID, heads [
 	return id, heads, nil
 }
 
-// listedOrigins returns the origins in the index of a space, sorted.
-func listedOrigins(r session.Reader, space string) (origins []vclock.Origin, err error) {
+// indexEntry is a feed in the index.
+type indexEntry struct {
+	protocol.OriginHead
+	copied bool // the entry has the head
+}
+
+// readIndex returns the index of a space, by origin.
+func readIndex(r session.Reader, space string) (entries []indexEntry, err error) {
 	prefix := differingKey(protocol.Feed{Space: space})
-	err = walk(r, prefix, func(key, _ []byte) { origins = append(origins, vclock.Origin(key[len(prefix):])) })
+	err = walk(r, prefix, func(key, value []byte) {
+		head, damage := decodeHead(key, value)
+		entries = append(entries, indexEntry{protocol.OriginHead{Origin: vclock.Origin(key[len(prefix):]), Head: head}, damage == nil})
+	})
 	if err != nil {
 		return nil, fmt.Errorf("differing feeds of %s: %w", space, err)
 	}
-	return origins, nil
+	return entries, nil
 }
 
-// CoveredHeads calls visit with the head of each covered feed of a space whose origin begins with a prefix. It leaves out
-// damaged heads.
-func CoveredHeads(r session.Reader, space, originPrefix string, visit func(protocol.FeedHead)) error {
-	id, err := Baseline(r, space)
-	if err != nil || id == (session.CheckpointID{}) {
-		return err
-	}
-	listed, err := listedOrigins(r, space)
-	if err != nil {
-		return err
-	}
+// HeadsBeginning returns how far the feeds of a space are held whose origins begin with a prefix. It lists those with
+// damaged heads apart.
+func HeadsBeginning(r session.Reader, space, originPrefix string) (held []protocol.FeedSeq, damaged []protocol.Feed, err error) {
 	prefix := feedPrefix(space)
-	return walk(r, append(prefix, originPrefix...), func(key, value []byte) {
-		origin := vclock.Origin(key[len(prefix):])
-		head, damage := decodeHead(key, value)
-		if _, differs := slices.BinarySearch(listed, origin); damage == nil && !differs && head.Seq > 0 {
-			visit(protocol.FeedHead{Feed: protocol.Feed{Space: space, Origin: origin}, Head: head})
+	err = walk(r, append(prefix, originPrefix...), func(key, value []byte) {
+		f := protocol.Feed{Space: space, Origin: vclock.Origin(key[len(prefix):])}
+		if head, damage := decodeHead(key, value); damage != nil {
+			damaged = append(damaged, f)
+		} else {
+			held = append(held, protocol.FeedSeq{Feed: f, Seq: head.Seq})
 		}
 	})
+	return held, damaged, err
 }
 
 // Rebase makes a checkpoint the baseline of a space. confirmed reports whether the core has confirmed a feed up to its
@@ -136,23 +162,26 @@ func Rebase(tx session.Tx, space string, c protocol.Checkpoint, confirmed func(p
 	if err != nil {
 		return false, err
 	}
-	listed, err := listedOrigins(tx, space)
+	entries, err := readIndex(tx, space)
 	if err != nil {
 		return false, err
 	}
 	var surplus []vclock.Origin
-	for _, origin := range listed {
-		if !missing[origin] {
-			surplus = append(surplus, origin)
+	for _, e := range entries {
+		head, differs := missing[e.Origin]
+		if !differs {
+			surplus = append(surplus, e.Origin)
 		}
-		delete(missing, origin)
+		if e.copied && e.Head == head { // an entry is not kept up while the space has no baseline
+			delete(missing, e.Origin)
+		}
 	}
 
 	for i, origin := range slices.Sorted(maps.Keys(missing)) {
 		if i == rebaseBatch {
 			return true, nil
 		}
-		if err := tx.Put(differingKey(protocol.Feed{Space: space, Origin: origin}), nil); err != nil {
+		if err := tx.Put(differingKey(protocol.Feed{Space: space, Origin: origin}), appendHead(nil, missing[origin])); err != nil {
 			return false, err
 		}
 	}
@@ -161,23 +190,28 @@ func Rebase(tx session.Tx, space string, c protocol.Checkpoint, confirmed func(p
 			return false, err
 		}
 	}
-	return len(surplus) > rebaseBatch, tx.Put(baselineKey(space), c.ID[:])
+	more = len(surplus) > rebaseBatch
+	baseline, err := Baseline(tx, space)
+	if err != nil || more && baseline == (session.CheckpointID{}) { // the entries that are left may be out of date
+		return more, err
+	}
+	return more, tx.Put(baselineKey(space), c.ID[:])
 }
 
-// differingFrom returns the origins of the feeds that a checkpoint cannot cover.
+// differingFrom returns the heads of the feeds that a checkpoint cannot cover.
 func differingFrom(r session.Reader, space string, c protocol.Checkpoint, confirmed func(protocol.FeedHead) (bool, error)) (
-	map[vclock.Origin]bool, error,
+	map[vclock.Origin]protocol.Head, error,
 ) {
 	heads, _, err := new(HeadCache).Heads(r, space)
 	if err != nil {
 		return nil, err
 	}
-	differing := map[vclock.Origin]bool{}
+	differing := map[vclock.Origin]protocol.Head{}
 	for _, h := range c.Shorten(heads) {
-		differing[h.Origin] = true
+		differing[h.Origin] = h.Head
 	}
 	for _, h := range heads {
-		if differing[h.Origin] {
+		if _, differs := differing[h.Origin]; differs {
 			continue
 		}
 		ok, err := confirmed(protocol.FeedHead{Feed: protocol.Feed{Space: space, Origin: h.Origin}, Head: h.Head})
@@ -185,7 +219,7 @@ func differingFrom(r session.Reader, space string, c protocol.Checkpoint, confir
 			return nil, err
 		}
 		if !ok {
-			differing[h.Origin] = true
+			differing[h.Origin] = h.Head
 		}
 	}
 	return differing, nil

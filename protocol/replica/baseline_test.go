@@ -129,6 +129,12 @@ func TestCoveredFeedDiffersAgain(t *testing.T) {
 	p.wantDiffering("a~2", "a~3", "b~1")
 	p.disk.Rot([]byte("B/"+space+"\x00"), random)
 	p.wantDiffering("a~1", "a~2", "a~3", "b~1")
+
+	c := p.checkpoint(2)
+	p.writeAs("a~3") // its entry is out of date, since there is no baseline
+	p.rebase(c)
+	p.wantDiffering("a~3")
+	p.wantWhole(c)
 }
 
 func TestLargeRebaseTakesSeveralCommits(t *testing.T) {

@@ -33,7 +33,7 @@ func RemakeHead(tx session.Tx, f protocol.Feed, told protocol.Head) (protocol.He
 		return h, err
 	}
 	if last == 0 { // the records of a feed that was cut back to nothing
-		return h, errors.Join(Uncover(tx, f), tx.Delete(feedKey(f)))
+		return h, errors.Join(listHead(tx, f, protocol.Head{}), tx.Delete(feedKey(f)))
 	}
 	rec, err := record(tx, f, last)
 	if err != nil {

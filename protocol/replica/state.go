@@ -171,11 +171,14 @@ func decodeHead(key, b []byte) (protocol.Head, error) {
 }
 
 func saveHead(tx session.Tx, f protocol.Feed, h protocol.Head) error {
-	if err := Uncover(tx, f); err != nil {
+	if err := listHead(tx, f, h); err != nil {
 		return err
 	}
-	b := binary.BigEndian.AppendUint64(valueBuffer(tx, 8+len(h.Chain)), uint64(h.Seq))
-	return tx.Put(feedKey(f), append(b, h.Chain[:]...))
+	return tx.Put(feedKey(f), appendHead(valueBuffer(tx, 8+len(h.Chain)), h))
+}
+
+func appendHead(b []byte, h protocol.Head) []byte {
+	return append(binary.BigEndian.AppendUint64(b, uint64(h.Seq)), h.Chain[:]...)
 }
 
 // Heads returns the heads of all feeds of a space, sorted by origin.

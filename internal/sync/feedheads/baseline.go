@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/storeread"
@@ -38,14 +39,14 @@ func NextBaseline(r session.Reader, space string) (c protocol.Checkpoint, damage
 // Rebase is [replica.Rebase] at a node. near says that the node is an edge that syncs with neighbours.
 func Rebase(tx session.Tx, space string, c protocol.Checkpoint, node string, near bool) (more bool, err error) {
 	return replica.Rebase(tx, space, c, func(h protocol.FeedHead) (bool, error) {
-		seq, kept, err := StoredConfirmation(tx, h.Feed, node)
+		seq, kept, err := storedConfirmation(tx, h.Feed, node)
 		return seq >= h.Seq || !kept && !near, err
 	})
 }
 
-// StoredConfirmation returns how far the store says that the core has confirmed a feed. Only the feed of another node
+// storedConfirmation returns how far the store says that the core has confirmed a feed. Only the feed of another node
 // can be without a record, and then kept is false. A damaged record confirms nothing.
-func StoredConfirmation(r session.Reader, f protocol.Feed, node string) (seq vclock.Seq, kept bool, err error) {
+func storedConfirmation(r session.Reader, f protocol.Feed, node string) (seq vclock.Seq, kept bool, err error) {
 	if f.Origin.Node() == node {
 		seq, err = replica.ReleasedOf(r, f)
 		kept = true
@@ -61,7 +62,21 @@ func StoredConfirmation(r session.Reader, f protocol.Feed, node string) (seq vcl
 	return seq, kept, err
 }
 
-func ackKey(f protocol.Feed) []byte { return []byte("n/core/" + f.Space + "\x00" + string(f.Origin)) }
+const ackPrefix = "n/core/"
+
+func ackKey(f protocol.Feed) []byte { return []byte(ackPrefix + f.Space + "\x00" + string(f.Origin)) }
+
+// Confirmations returns all records of [KeepConfirmation]. The map is not nil, even beside an error.
+func Confirmations(r session.Reader) (map[protocol.Feed]vclock.Seq, error) {
+	records, err := storeread.EntriesAt(r, []byte(ackPrefix))
+	seqs := make(map[protocol.Feed]vclock.Seq, len(records))
+	for _, e := range records {
+		space, origin, _ := strings.Cut(string(e.Key[len(ackPrefix):]), "\x00")
+		seq, _ := binary.Uvarint(e.Value)
+		seqs[protocol.Feed{Space: space, Origin: vclock.Origin(origin)}] = vclock.Seq(seq)
+	}
+	return seqs, err
+}
 
 // KeepConfirmation records how far the core has confirmed the feed of another node.
 func KeepConfirmation(tx session.Tx, a protocol.FeedSeq) error {
@@ -71,6 +86,24 @@ func KeepConfirmation(tx session.Tx, a protocol.FeedSeq) error {
 	return tx.Put(ackKey(a.Feed), binary.AppendUvarint(nil, uint64(a.Seq)))
 }
 
+// SecondHead returns what the index or the baseline says of a feed's head, for the repair of that head. It is zero if
+// neither says anything that can be read.
+func SecondHead(r session.Reader, f protocol.Feed) (protocol.Head, error) {
+	covered, err := replica.Covered(r, f)
+	if err != nil {
+		return protocol.Head{}, err
+	}
+	if !covered {
+		return replica.ListedHead(r, f)
+	}
+	baseline, err := replica.Baseline(r, f.Space)
+	if err != nil {
+		return protocol.Head{}, err
+	}
+	c, _, err := new(CheckpointCache).First(r, f.Space, baseline) // whoever needs the checkpoint has its damage repaired
+	return HeadIn(c.Heads, f.Origin), err
+}
+
 // SpaceStart is what [protocol.Edge] needs to know of a space.
 type SpaceStart struct {
 	Space    string
@@ -78,7 +111,7 @@ type SpaceStart struct {
 	Feeds    []protocol.Persisted // that the baseline does not cover; see [replica.Differing]
 }
 
-// DifferingStart is [DifferingOf] for all spaces.
+// DifferingStart returns what a node reads of each space when it starts.
 func DifferingStart(r session.Reader, node string) ([]SpaceStart, error) {
 	spaces, err := replica.Spaces(r)
 	if err != nil {
@@ -86,38 +119,18 @@ func DifferingStart(r session.Reader, node string) ([]SpaceStart, error) {
 	}
 	starts := make([]SpaceStart, len(spaces))
 	for i, space := range spaces {
-		if starts[i], err = DifferingOf(r, space, node); err != nil {
+		if starts[i], err = differingOf(r, space, node); err != nil {
 			return nil, err
 		}
 	}
 	return starts, nil
 }
 
-// DifferingOf is [EdgeStartOf] for the feeds of one space that its baseline does not cover.
-func DifferingOf(r session.Reader, space, node string) (SpaceStart, error) {
+func differingOf(r session.Reader, space, node string) (SpaceStart, error) {
 	baseline, heads, err := replica.Differing(r, space)
 	if err != nil {
 		return SpaceStart{}, fmt.Errorf("read heads: %w", err)
 	}
-	s := SpaceStart{Space: space, Baseline: baseline, Feeds: make([]protocol.Persisted, len(heads))}
-	for i, h := range heads {
-		s.Feeds[i] = protocol.Persisted{Feed: h.Feed, Head: h.Head}
-		if h.Origin.Node() != node {
-			continue
-		}
-		if err := loadOutbox(r, &s.Feeds[i]); err != nil {
-			return SpaceStart{}, fmt.Errorf("read heads: %w", err)
-		}
-	}
-	return s, nil
-}
-
-// loadOutbox adds how far a feed of the node was released, and when it began if ops are left in the outbox.
-func loadOutbox(r session.Reader, p *protocol.Persisted) error {
-	released, err := replica.ReleasedOf(r, p.Feed)
-	p.Released = min(released, p.Seq)
-	if err == nil && released < p.Seq {
-		p.Began, err = replica.Began(r, p.Feed)
-	}
-	return err
+	feeds, err := withOutboxes(r, space, heads, node)
+	return SpaceStart{Space: space, Baseline: baseline, Feeds: feeds}, err
 }

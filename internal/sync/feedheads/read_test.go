@@ -26,7 +26,7 @@ func TestEdgeStart(t *testing.T) {
 		return uplink.KeepCursors(tx, []protocol.FeedSeq{{Feed: p.Feed(), Seq: 2}, {Feed: other.Feed(), Seq: 7}})
 	})
 	p.MustView(func(r session.Reader) error {
-		got, err := feedheads.EdgeStart(r)
+		got, err := feedheads.EdgeStartOf(r, "edge-1")
 		want := []protocol.Persisted{
 			{Feed: p.Feed(), Head: p.Head(p.Feed()), Released: 2, Began: 1},
 			{Feed: other.Feed(), Head: p.Head(other.Feed()), Released: 1},

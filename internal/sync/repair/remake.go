@@ -128,8 +128,11 @@ func Remake(tx session.Tx, rep *replica.Replica, id origins.Identity, key []byte
 	f := protocol.Feed{Space: string(first), Origin: vclock.Origin(second)}
 	switch how {
 	case headAgain:
-		var known protocol.Head
-		if told != nil {
+		known, err := feedheads.SecondHead(tx, f)
+		if err != nil {
+			return "", err
+		}
+		if known.Seq == 0 && told != nil {
 			known = told(f)
 		}
 		if _, err := replica.RemakeHead(tx, f, known); err != nil {

@@ -2,7 +2,6 @@ package uplink
 
 import (
 	"cmp"
-	"encoding/binary"
 	"errors"
 	"maps"
 	"slices"
@@ -10,7 +9,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/feedheads"
 	"github.com/causeway-sync/causeway/internal/sync/ingest"
-	"github.com/causeway-sync/causeway/internal/sync/storeread"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
@@ -23,8 +21,6 @@ type keptAcks struct {
 	due    Cursors
 }
 
-func ackKey(f protocol.Feed) []byte { return []byte("n/core/" + f.Space + "\x00" + string(f.Origin)) }
-
 // MarkUnconfirmed records that the core has confirmed nothing of another node's feed. It is called before an uplink starts.
 func MarkUnconfirmed(tx session.Tx, f protocol.Feed) error {
 	return feedheads.KeepConfirmation(tx, protocol.FeedSeq{Feed: f})
@@ -36,24 +32,23 @@ func (u *Uplink) loadAcks(r session.Reader, held []protocol.Persisted) (err erro
 	return err
 }
 
-// readAcks sets Released for the feeds of other nodes, and returns the numbers of those that have a record or need one.
+// readAcks sets Released for the feeds of other nodes. It returns the numbers of the feeds whose records are to be kept up.
 func readAcks(r session.Reader, held []protocol.Persisted, node string, near bool) (map[protocol.Feed]vclock.Seq, error) {
-	records, err := storeread.EntriesAt(r, []byte("n/core/"))
+	records, err := feedheads.Confirmations(r)
 	damaged := errors.Is(err, session.ErrCorrupt) // the next attach confirms all feeds again
 	if err != nil && !damaged {
 		return nil, err
 	}
-	seqs := make(map[string]uint64, len(records))
-	for _, e := range records {
-		seqs[string(e.Key)], _ = binary.Uvarint(e.Value)
+	stored := records
+	if near { // each confirmation gets a record, also that of a feed which is not listed here
+		stored = map[protocol.Feed]vclock.Seq{}
 	}
-	stored := map[protocol.Feed]vclock.Seq{}
 	for i := range held {
 		p := &held[i]
-		switch seq, kept := seqs[string(ackKey(p.Feed))]; {
+		switch seq, kept := records[p.Feed]; {
 		case p.Origin.Node() == node:
 		case kept || damaged || near:
-			p.Released, stored[p.Feed] = min(vclock.Seq(seq), p.Seq), vclock.Seq(seq)
+			p.Released, stored[p.Feed] = min(seq, p.Seq), seq
 		default:
 			p.Released = p.Seq
 		}
@@ -64,7 +59,7 @@ func readAcks(r session.Reader, held []protocol.Persisted, node string, near boo
 // ConfirmedFeeds lists the feeds in an edge's store of which a core has confirmed ops, by space. near says that the edge
 // syncs with neighbours.
 func ConfirmedFeeds(r session.Reader, node string, near bool) (feeds []protocol.Feed, err error) {
-	held, err := feedheads.Load(r, func(vclock.Origin) bool { return false })
+	held, err := feedheads.EdgeStartOf(r, "")
 	if err != nil {
 		return nil, err
 	}

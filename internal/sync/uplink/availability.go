@@ -55,7 +55,7 @@ func (a *Availability) open() error {
 }
 
 // start is called with the feeds that the store holds at the start.
-func (a *Availability) start(held []protocol.Persisted) {
+func (a *Availability) start(held []protocol.FeedSeq) {
 	if a.fetcher != nil {
 		a.fetcher.start(held)
 	}

@@ -67,7 +67,7 @@ type Store interface {
 	ViewAround(read func(session.Reader) (damage, err error)) error
 	// ChangedFeeds returns the feeds that have moved since the last call.
 	ChangedFeeds() []protocol.FeedHead
-	// Seed says which heads the machine was told at the start.
+	// Seed tells the heads of the feeds that have work at the start, and of those in spaces without a baseline.
 	Seed(heads []protocol.FeedHead)
 	// ForgetHeads lets all who watch feeds drop the heads that a checkpoint has.
 	ForgetHeads(space string, checkpoint []protocol.OriginHead)

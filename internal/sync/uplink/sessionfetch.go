@@ -76,7 +76,7 @@ func newSessionFetcher(avail *Availability, host AheadHost) *sessionFetcher {
 }
 
 // start finds the spaces in which ops of an earlier run wait, and whether the store has ops of other nodes.
-func (f *sessionFetcher) start(held []protocol.Persisted) {
+func (f *sessionFetcher) start(held []protocol.FeedSeq) {
 	f.avail.lack.bare = true
 	for _, p := range held {
 		if p.Origin.Node() == f.avail.cfg.Machine.Node {

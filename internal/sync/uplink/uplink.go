@@ -121,42 +121,6 @@ func (l neighbourLoop) Ingest(frames []*protocol.Frame, then func([]replica.Inge
 	l.u.ingest(frames, then)
 }
 
-// Start takes in what the store holds. Nothing is done before the first call after it.
-func (u *Uplink) Start() error {
-	var held []protocol.Persisted
-	err := u.host.View(func(r session.Reader) (err error) {
-		held, err = feedheads.EdgeStartOf(r, u.cfg.Machine.Node)
-		if err == nil && u.atEdge() {
-			err = u.loadAcks(r, held)
-		}
-		if err == nil {
-			err = u.Neighbours.LoadContests(r, held)
-		}
-		return err
-	})
-	if err != nil {
-		return err
-	}
-	for _, p := range held {
-		r := protocol.FeedSeq{Feed: p.Feed, Seq: p.Released}
-		u.host.Released(r)
-		u.host.Acked(r)
-		u.rebasing.add(p.Space)
-	}
-	for rest := held; len(rest) > 0; {
-		end := 1
-		for end < len(rest) && rest[end].Space == rest[0].Space {
-			end++
-		}
-		u.tellStart(rest[0].Space, session.CheckpointID{}, rest[:end])
-		rest = rest[end:]
-	}
-	u.host.Seed(feedheads.HeadsOf(held))
-	u.Availability.start(held)
-	u.change(stateNew, stateRunning)
-	return nil
-}
-
 // Input gives the machine an input, behind those that wait.
 func (u *Uplink) Input(in protocol.EdgeInput) {
 	u.inputs = append(u.inputs, in)
