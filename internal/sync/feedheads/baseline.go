@@ -39,14 +39,14 @@ func NextBaseline(r session.Reader, space string) (c protocol.Checkpoint, damage
 // Rebase is [replica.Rebase] at a node. near says that the node is an edge that syncs with neighbours.
 func Rebase(tx session.Tx, space string, c protocol.Checkpoint, node string, near bool) (more bool, err error) {
 	return replica.Rebase(tx, space, c, func(h protocol.FeedHead) (bool, error) {
-		seq, kept, err := storedConfirmation(tx, h.Feed, node)
+		seq, kept, err := StoredConfirmation(tx, h.Feed, node)
 		return seq >= h.Seq || !kept && !near, err
 	})
 }
 
-// storedConfirmation returns how far the store says that the core has confirmed a feed. Only the feed of another node
+// StoredConfirmation returns how far the store says that the core has confirmed a feed. Only the feed of another node
 // can be without a record, and then kept is false. A damaged record confirms nothing.
-func storedConfirmation(r session.Reader, f protocol.Feed, node string) (seq vclock.Seq, kept bool, err error) {
+func StoredConfirmation(r session.Reader, f protocol.Feed, node string) (seq vclock.Seq, kept bool, err error) {
 	if f.Origin.Node() == node {
 		seq, err = replica.ReleasedOf(r, f)
 		kept = true
