@@ -101,6 +101,9 @@ func (r *regions) Partners(string) completeness.Partners { return completeness.P
 // Unserved is for core nodes too: nobody expects an edge to have all spaces.
 func (r *regions) Unserved() []string { return nil }
 
+// Lacking is for core nodes too.
+func (r *regions) Lacking(_, _ string) []string { return nil }
+
 func (r *regions) Remote(ctx context.Context, ask writes.RemoteAsk) (fallback string) {
 	if len(r.id.own.Map().Partners("", ask.Space)) < 2 {
 		return writes.OneRegion

@@ -95,7 +95,7 @@ func conversationCommands() commandGroup {
 		},
 		flagGroups: []flagGroup{{"Select conversations", "all-spaces label session from until"}},
 	}, {
-		name: "feed", args: "URL", run: runFeed, summary: "Send the changes of a space to a webhook, NATS or Kafka",
+		name: "feed", args: "URL", run: runFeed, summary: "Send the changes of one space or all to a webhook, NATS or Kafka",
 		details: `The command runs until you stop it, and resumes from its position at the next start.
 
 			Give each receiver its own --name. Without --name, the command refuses another address than before.
@@ -104,9 +104,10 @@ func conversationCommands() commandGroup {
 			reference: file:PATH, credential:NAME or env:NAME.`,
 		examples: []string{
 			"causeway feed --name crm --signing-secret file:crm.secret https://crm.example/hook",
-			"causeway feed --space shop --name lake kafka://127.0.0.1:9092/shop",
+			"causeway feed --all-spaces --name lake --skip-checkpoints kafka://127.0.0.1:9092/shops",
 		},
 		flagGroups: []flagGroup{
+			{"What to send", "space all-spaces name skip-checkpoints"},
 			{"Webhooks", "signing-secret header secret-header"},
 			{"TLS to the receiver", "tls-ca tls-cert tls-key"},
 		},

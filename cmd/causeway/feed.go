@@ -3,17 +3,21 @@ package main
 import (
 	"context"
 	"log/slog"
+	"strings"
 
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/tool/feed"
 )
 
-// runFeed passes the changes of a space on until it is stopped, or until the receiver or the node refuses for good.
+// runFeed passes the changes of one space, or of all, on until it is stopped, or until the receiver or the node refuses for good.
 func runFeed(ctx context.Context, args []string, std streams) error {
 	var node nodeFlags
 	options := feed.Options{Log: slog.New(slog.NewTextHandler(std.err, nil))}
 	fs := newFlags("feed")
 	node.bindSpace(fs)
-	name := fs.String("name", feed.DefaultName, "`NAME` name of the feed; each name has its own position in the space")
+	name := fs.String("name", feed.DefaultName, "`NAME` name of the feed; each name has its own position")
+	all := fs.Bool("all-spaces", false, "send the changes of all spaces that a core node serves, including new ones; needs --name")
+	skip := fs.Bool("skip-checkpoints", false, "leave LangGraph's checkpoints out of the changes")
 	fs.StringVar(&options.CA, "tls-ca", "", "`FILE` CA certificates to verify the receiver with (default: the system's)")
 	fs.StringVar(&options.Cert, "tls-cert", "", "`FILE` client certificate to present to the receiver")
 	fs.StringVar(&options.Key, "tls-key", "", "`SECRET` private key for --tls-cert")
@@ -31,13 +35,24 @@ func runFeed(ctx context.Context, args []string, std streams) error {
 	if err != nil {
 		return err
 	}
+	if *all && (given(fs, "space") || !given(fs, "name")) {
+		return usagef("feed: --all-spaces goes with --name, and without --space")
+	}
+	if *all && (!session.ValidName(*name) || len(*name) > feed.MaxSharedName || strings.Contains(*name, "~")) {
+		return usagef("feed: with --all-spaces, --name has at most %d letters, digits and characters of ._:-", feed.MaxSharedName)
+	}
 	c.Tries = 1 // the feed tries again itself, and logs why
 	sink, err := feed.Open(ctx, rest[0], options)
 	if err != nil {
 		return usageError{err}
 	}
-	f := feed.Feed{API: c, Space: node.space, Name: *name, Sink: sink, Log: options.Log, Address: rest[0], Named: given(fs, "name")}
-	err = f.Run(ctx)
+	if *all {
+		f := feed.AllSpaces{API: c, Name: *name, Sink: sink, Log: options.Log, SkipCheckpoints: *skip}
+		err = f.Run(ctx)
+	} else {
+		f := feed.Feed{API: c, Space: node.space, Name: *name, Sink: sink, Log: options.Log, SkipCheckpoints: *skip, Address: rest[0], Named: given(fs, "name")}
+		err = f.Run(ctx)
+	}
 	if ctx.Err() != nil { // somebody ended it
 		return nil
 	}

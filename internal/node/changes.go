@@ -31,14 +31,8 @@ func (n *Node) Changes(ctx context.Context, space, id string, since vclock.Vecto
 	if err := n.readable(space, id); err != nil {
 		return nil, since, err
 	}
-	if name := service.FeedOf(ctx); name != "" { // below, an absent session is no error
-		find := func(r session.Reader) error {
-			_, err := changefeed.Find(r, space, name)
-			return err
-		}
-		if err := n.show(ctx, find); err != nil {
-			return nil, since, err
-		}
+	if err := n.checkFeed(ctx, space); err != nil { // below, an absent session is no error
+		return nil, since, err
 	}
 	b := session.Bounds{Count: limit, Bytes: maxChangesBytes}
 	if wait <= 0 {
@@ -300,8 +294,8 @@ func (n *Node) changeFilter(ctx context.Context, r session.Reader, space string,
 	f := &changelog.Filter{Reader: r, Space: space, KeyClock: n.keyClock()}
 	f.Overdue = func(id string, m *session.Head) (bool, error) { return overdue(r, id, m) }
 	f.Lacks = func(id, file string) bool { return len(n.files.Missing(space, id, []string{file})) > 0 }
-	if name := service.FeedOf(ctx); name != "" {
-		f.Feed, err = changefeed.Find(r, space, name)
+	if feed := service.FeedOf(ctx); feed.Name != "" {
+		f.Feed, err = changefeed.Find(r, space, feed)
 	}
 	return f, err
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/service/intake"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
+	"github.com/causeway-sync/causeway/internal/session/changefeed"
 )
 
 // Admitter decides whether a write is carried out. A [Service] that is one too
@@ -94,16 +95,16 @@ func AllEdges(ctx context.Context) bool { return ctx.Value(allEdgesKey{}) != nil
 
 type feedKey struct{}
 
-// WithFeed returns a context in which [Service.Changes] reads for the change feed with a name. The feed also gets the
+// WithFeed returns a context in which [Service.Changes] reads for a change feed. The feed also gets the
 // expired and replaced content that it has not delivered yet.
-func WithFeed(ctx context.Context, name string) context.Context {
-	return context.WithValue(ctx, feedKey{}, name)
+func WithFeed(ctx context.Context, feed changefeed.ID) context.Context {
+	return context.WithValue(ctx, feedKey{}, feed)
 }
 
-// FeedOf returns the name that [WithFeed] has put into a context, or "".
-func FeedOf(ctx context.Context) string {
-	name, _ := ctx.Value(feedKey{}).(string)
-	return name
+// FeedOf returns the feed that [WithFeed] has put into a context, or one without a name.
+func FeedOf(ctx context.Context) changefeed.ID {
+	feed, _ := ctx.Value(feedKey{}).(changefeed.ID)
+	return feed
 }
 
 type asStoredKey struct{}

@@ -110,6 +110,16 @@ func (g *Guard) Spaces(ctx context.Context) ([]string, error) {
 	return slices.DeleteFunc(names, func(name string) bool { return Permit(who, Enter{token.Read, name}) != nil }), err
 }
 
+// ChangedSpaces is [Service.ChangedSpaces] for a feed of all spaces, without the spaces that the client may not read whole.
+func (g *Guard) ChangedSpaces(ctx context.Context, cursor string, wait time.Duration) (ChangedSpaces, error) {
+	if err := Check(ctx, Enter{token.Write, changefeed.Space}); err != nil {
+		return ChangedSpaces{}, err
+	}
+	found, err := g.node.ChangedSpaces(ctx, cursor, wait)
+	found.Spaces = slices.DeleteFunc(found.Spaces, func(name string) bool { return Check(ctx, Read{Space: name}) != nil })
+	return found, err
+}
+
 // Locate is [Service.Locate].
 func (g *Guard) Locate(ctx context.Context, space, name string) (string, error) {
 	if err := Check(ctx, Read{space, name}); err != nil {
@@ -207,8 +217,9 @@ func (g *Guard) Changes(
 	if err := Check(ctx, Read{space, id}); err != nil {
 		return nil, vclock.Vector{}, err
 	}
-	if name := FeedOf(ctx); name != "" { // only a client that can move the feed's position reads for the feed
-		if err := Check(ctx, Reach{token.Write, space, changefeed.Prefix + name}); err != nil {
+	if feed := FeedOf(ctx); feed.Name != "" { // only a client that can move the feed's position reads for the feed
+		home, name := feed.PositionIn(space)
+		if err := Check(ctx, Reach{token.Write, home, name}); err != nil {
 			return nil, vclock.Vector{}, err
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"time"
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi/exchange"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/parse"
@@ -89,7 +90,12 @@ type (
 		Version string           `json:"version" doc:"for If-Match of the DELETE"`
 		Next    string           `json:"next,omitempty" doc:"goes back in as after; absent at the end"`
 	}
-	spacesPage   service.LabelSpaces
+	spacesPage struct {
+		Spaces     []string  `json:"spaces"`
+		NotCovered []string  `json:"not_covered,omitempty" doc:"with label: where else the label may be; with changed: the placements that only other regions serve"`
+		Next       string    `json:"next,omitempty" doc:"with changed: goes back in as changed"`
+		At         time.Time `json:"at,omitzero" doc:"with changed: when the node began to look"`
+	}
 	healthAnswer struct {
 		Status string `json:"status"`
 	}

@@ -183,7 +183,7 @@ func (a *api) fileRoutes() []route.Route {
 func (a *api) spaceRoutes() []route.Route {
 	return []route.Route{
 		{Method: http.MethodGet, Path: "/v1/spaces", Name: "list-spaces", Summary: "List the spaces that this node carries",
-			Query: []string{"label", "erased"}, Answer: spacesPage{}, Status: 200, Scope: access.ToEnter, Serve: a.spaces},
+			Query: []string{"label", "erased", "changed", "wait"}, Answer: spacesPage{}, Status: 200, Scope: access.ToEnter, Serve: a.spaces},
 		{Method: http.MethodGet, Path: "/v1/waiting", Name: "list-waiting", Summary: "List the sessions that wait for a person, in all spaces, the oldest first",
 			Query: []string{"limit", "preview"}, Answer: waitingPage{}, Status: 200, Scope: access.ToEnter, Serve: a.listWaiting},
 	}
@@ -205,7 +205,7 @@ func (a *api) nodeRoutes() []route.Route {
 }
 
 var (
-	sinceQuery   = []string{"since", "limit", "wait", "brief", "missing", "feed", "held", "op"} // of calls that list changes
-	missingQuery = []string{"missing"}                                                          // of reads that take no other parameter
-	briefQuery   = []string{"brief"}                                                            // of writes that show the session
+	sinceQuery   = []string{"since", "limit", "wait", "brief", "missing", "feed", "all_spaces", "held", "op"} // of calls that list changes
+	missingQuery = []string{"missing"}                                                                        // of reads that take no other parameter
+	briefQuery   = []string{"brief"}                                                                          // of writes that show the session
 )

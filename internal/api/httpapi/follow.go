@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"net/http"
+	"time"
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi/access"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/exchange"
@@ -12,6 +13,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/api/httpapi/stream"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/changefeed"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -102,7 +104,7 @@ func (a *api) events(w http.ResponseWriter, r *http.Request, space, id string) e
 func (a *api) listChanges(w http.ResponseWriter, r *http.Request, space, id string) error {
 	q := parse.NewQuery(r)
 	from, limit, wait, brief := sinceOf(q, w, r), q.Limit(), q.Wait(), q.Brief()
-	feed, tellsHeld := q.Name("feed"), q.Flag("held")
+	feed, tellsHeld := changefeed.ID{Name: q.Name("feed"), AllSpaces: q.Flag("all_spaces")}, q.Flag("held")
 	op := opOf(q)
 	if q.Err != nil {
 		return q.Err
@@ -160,6 +162,23 @@ func (a *api) listChanges(w http.ResponseWriter, r *http.Request, space, id stri
 		}
 	}
 	return exchange.Reply(w, http.StatusOK, &page)
+}
+
+// listChangedSpaces tells a feed of all spaces where to read.
+func (a *api) listChangedSpaces(w http.ResponseWriter, r *http.Request, cursor string, wait time.Duration) error {
+	leave, err := stream.Enter(w, r, a.hub)
+	if err != nil {
+		return err
+	}
+	defer leave()
+	if err := exchange.ExtendDeadlines(w, wait); err != nil {
+		return err
+	}
+	found, err := a.svc.ChangedSpaces(r.Context(), cursor, wait)
+	if err != nil {
+		return err
+	}
+	return exchange.Reply(w, http.StatusOK, &spacesPage{Spaces: exchange.List(found.Spaces), Next: found.Next, At: found.At, NotCovered: found.Elsewhere})
 }
 
 // opOf returns the parameter op, or the zero dot.

@@ -200,8 +200,15 @@ func (a *api) spaces(w http.ResponseWriter, r *http.Request) error {
 	if lq.Erased && lq.Label == "" {
 		q.Fail("erased", "label beside it")
 	}
+	cursor, wait := q.Values.Get("changed"), q.Wait()
+	if cursor != "" && lq.Label != "" {
+		q.Fail("changed", "no label beside it")
+	}
 	if q.Err != nil {
 		return q.Err
+	}
+	if cursor != "" {
+		return a.listChangedSpaces(w, r, cursor, wait)
 	}
 	if lq.Label != "" {
 		return a.erasing(func(http.ResponseWriter, *http.Request) (any, error) { return a.eraser.FindLabel(r.Context(), lq) })(w, r)

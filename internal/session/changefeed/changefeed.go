@@ -1,5 +1,5 @@
-// Package changefeed reads how far the change feeds of a space have come. A feed stores its position in a session of that
-// space, so every node that has the space knows its feeds. A node that is behind sees an older position, never a newer one.
+// Package changefeed reads how far the change feeds of a space have come. A feed of one space stores its position in a session
+// of that space, and a feed of all spaces in [Space]. A node that is behind sees an older position, never a newer one.
 //
 // Expired and replaced content is kept for the feeds that have not passed it. Package feed is the program that sends changes.
 package changefeed
@@ -34,11 +34,14 @@ type Feed struct {
 	Began    vclock.Vector // the version of the space when the feed was made; empty if an earlier release made the feed
 	Position vclock.Vector // covers only changes that the receiver has taken
 	Awaited  []Awaited
+
+	stored time.Time // when the position was last written
+	listed time.Time // of a feed of all spaces that has no position in this one: when it last had positions in all that it saw
 }
 
 // Awaited is a change that a feed has delivered with placeholders, because the node lacked its large values.
 type Awaited struct {
-	Session string // the name
+	Session string // the name; a feed of all spaces does not store it
 	Op      vclock.Dot
 	At      time.Time
 }
@@ -73,47 +76,62 @@ func (feeds Feeds) Behind(version vclock.Vector) (names []string) {
 }
 
 // Live lists the feeds of a space that were not removed, and have not been silent for [MaxSilence] at the time now.
-func Live(r session.Reader, space string, now time.Time) (feeds Feeds, _ error) {
+func Live(r session.Reader, space string, now time.Time) (Feeds, error) {
+	if space == Space { // no feed reads it
+		return nil, nil
+	}
+	feeds, err := liveInSpace(r, space, now)
+	if err != nil {
+		return nil, err
+	}
+	return withFeedsOfAllSpaces(r, space, feeds, now)
+}
+
+func liveInSpace(r session.Reader, space string, now time.Time) (feeds Feeds, _ error) {
 	docs, _, err := listing.List(r, space, listing.ListQuery{Label: "kind=" + Kind, ByName: true})
 	if err != nil {
 		return nil, fmt.Errorf("list the change feeds of %s: %w", space, err)
 	}
 	for i := range docs {
-		f, err := feedIn(r, &docs[i])
+		name, isFeed := nameIn(&docs[i])
+		if !isFeed || now.Sub(docs[i].UpdatedAt) >= MaxSilence {
+			continue
+		}
+		f, err := feedIn(r, space, name, &docs[i])
 		if err != nil {
 			return nil, err
 		}
-		if f != nil && now.Sub(docs[i].UpdatedAt) < MaxSilence {
-			feeds = append(feeds, *f)
-		}
+		feeds = append(feeds, *f)
 	}
 	return feeds, nil
 }
 
-// Find returns the feed with a name. If this node has none, it fails as a read of the feed's session does.
-func Find(r session.Reader, space, name string) (*Feed, error) {
-	id, err := session.Locate(r, space, Prefix+name)
+// Find returns how far a feed has come in a space. If this node has no position, it fails as a read of that session does.
+func Find(r session.Reader, space string, id ID) (*Feed, error) {
+	home, name := id.PositionIn(space)
+	stored, err := session.Locate(r, home, name)
 	if err != nil {
 		return nil, err
 	}
-	doc, err := views.Overview(r, space, id)
+	doc, err := views.Overview(r, home, stored)
 	if err != nil {
-		return nil, fmt.Errorf("feed %s: %w", name, err)
+		return nil, fmt.Errorf("feed %s: %w", id.Name, err)
 	}
-	f, err := feedIn(r, &doc)
-	if f == nil && err == nil {
-		return nil, fmt.Errorf("session %q lacks the label kind=%s: %w", Prefix+name, Kind, session.ErrInvalid)
+	if doc.Labels["kind"] != Kind {
+		return nil, fmt.Errorf("session %q lacks the label kind=%s: %w", name, Kind, session.ErrInvalid)
 	}
-	return f, err
+	return feedIn(r, space, id.Name, &doc)
 }
 
-// feedIn returns the feed that a session stores, or nil for any other session.
-func feedIn(r session.Reader, doc *session.Document) (*Feed, error) {
+// nameIn returns the name of the feed to which a session belongs, and whether it belongs to one.
+func nameIn(doc *session.Document) (string, bool) {
 	shown, _ := session.NameOf(doc.ID)
 	name, named := strings.CutPrefix(shown, Prefix)
-	if !named || doc.Labels["kind"] != Kind {
-		return nil, nil
-	}
+	return name, named && doc.Labels["kind"] == Kind
+}
+
+// feedIn reads the session with a feed's position in a space.
+func feedIn(r session.Reader, space, name string, doc *session.Document) (*Feed, error) {
 	var stored struct {
 		Began, Since any
 		Awaited      json.RawMessage
@@ -121,12 +139,12 @@ func feedIn(r session.Reader, doc *session.Document) (*Feed, error) {
 	if err := json.Unmarshal(doc.Context, &stored); err != nil {
 		return nil, fmt.Errorf("read the position of feed %s: %w", name, err)
 	}
-	began, err := knownPart(r, doc.Space, stored.Began)
+	began, err := knownPart(r, space, stored.Began)
 	if err != nil {
 		return nil, err
 	}
-	position, err := knownPart(r, doc.Space, stored.Since)
-	return &Feed{Name: name, Made: doc.CreatedAt, Began: began, Position: position, Awaited: awaitedIn(stored.Awaited)}, err
+	position, err := knownPart(r, space, stored.Since)
+	return &Feed{Name: name, Made: doc.CreatedAt, Began: began, Position: position, Awaited: awaitedIn(stored.Awaited), stored: doc.UpdatedAt}, err
 }
 
 // awaitedIn returns the readable entries of a stored list. Any client may write to the context.

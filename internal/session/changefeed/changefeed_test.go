@@ -65,3 +65,11 @@ func TestAwaitedValueHoldsOnlyItsSession(t *testing.T) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 }
+
+func TestIDsOfPositionsStayAsReleased(t *testing.T) {
+	t.Parallel()
+	home, name := changefeed.ID{Name: "crm", AllSpaces: true}.PositionIn("default")
+	if want := "feed crm 37a8eec1ce19687d132fe29051dca629"; home != "causeway~feeds" || name != want {
+		t.Errorf("PositionIn = %q, %q, want %q", home, name, want)
+	}
+}

@@ -66,16 +66,20 @@ func (s *Sweep) overFrom(from session.Over, by uint64, limit int) []session.Over
 // The order of the checks matters. The edges have sent their writes, and then the node has read those from the streams. Only
 // then does it know all change feeds. A write that has revived a session meanwhile makes the store refuse the erasure.
 func (s *Sweep) forgetIfUnneeded(expired []session.Over, ran time.Duration) (count int) {
+	noticed := func(o session.Over) time.Duration {
+		return time.Duration(s.forgetting.age(ran)-o.At) * time.Millisecond
+	}
+	feedsPassed := func(o session.Over) bool { return s.feedsPassed(o.Space, o.Session, o.Version, noticed(o)) }
 	due := slices.DeleteFunc(slices.Clone(expired), func(o session.Over) bool {
 		// An edge can write to the session until the expiry reaches it, so its report must be later than the notice by a margin.
-		ago := time.Duration(s.forgetting.age(ran)-o.At)*time.Millisecond - s.Grace/2
-		return !s.feedsPassed(o.Space, o.Session, o.Version) || !s.Rule.MayFree(o.Space, o.Session, ago) || !s.Rule.CoreFrees(o.Space, o.Session, ago)
+		ago := noticed(o) - s.Grace/2
+		return !feedsPassed(o) || !s.Rule.MayFree(o.Space, o.Session, ago) || !s.Rule.CoreFrees(o.Space, o.Session, ago)
 	})
 	if len(due) == 0 || !s.Host.Level() {
 		return 0
 	}
 	s.feeds = nil
-	due = slices.DeleteFunc(due, func(o session.Over) bool { return !s.feedsPassed(o.Space, o.Session, o.Version) })
+	due = slices.DeleteFunc(due, func(o session.Over) bool { return !feedsPassed(o) })
 	for _, o := range s.Host.Forgettable(s.withoutAwaiting(due)) {
 		if err := s.forgetOne(o); err != nil {
 			s.putOff(err)
@@ -86,8 +90,9 @@ func (s *Sweep) forgetIfUnneeded(expired []session.Over, ran time.Duration) (cou
 	return count
 }
 
-// feedsPassed reports whether all change feeds of a space have delivered what a version covers of a session.
-func (s *Sweep) feedsPassed(space, id string, version vclock.Vector) bool {
+// feedsPassed reports whether all change feeds of a space have delivered what a version covers of a session. The node has
+// had the space for at least the time had.
+func (s *Sweep) feedsPassed(space, id string, version vclock.Vector, had time.Duration) bool {
 	now := time.UnixMilli(int64(s.Host.Cutoff()))
 	feeds, known := s.feeds[space]
 	if !known {
@@ -99,5 +104,6 @@ func (s *Sweep) feedsPassed(space, id string, version vclock.Vector) bool {
 		}
 		session.Assign(&s.feeds, space, feeds)
 	}
+	feeds = feeds.Reading(now.Add(s.Grace/2 - had)) // the margin is for a feed that reads at a node which is behind this one
 	return feeds.Passed(version) && !feeds.Await(id, version, now)
 }

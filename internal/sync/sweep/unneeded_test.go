@@ -6,7 +6,9 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/changefeed"
 	"github.com/causeway-sync/causeway/internal/sync/fixture"
+	"github.com/causeway-sync/causeway/internal/sync/storeread"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -74,6 +76,59 @@ func TestExpiredSessionGoesWhenNothingNeedsIt(t *testing.T) {
 			sweepAt(0, 5*time.Hour) // the grace begins with the agreement
 		}
 		sweepAt(1, 7*time.Hour)
+	}
+}
+
+func TestExpiredSessionWaitsForAFeedOfAllSpaces(t *testing.T) {
+	t.Parallel()
+	asFeed := map[string]string{"kind": changefeed.Kind}
+	_, name := changefeed.ID{Name: "crm", AllSpaces: true}.PositionIn(fixture.Space)
+	registration, position := session.SessionOf("feed crm", 0), session.SessionOf(name, 0)
+	listed := func(at time.Time) session.PatchContext {
+		return session.PatchContext{Patch: fmt.Appendf(nil, `{"listed":%q}`, at.Format(time.RFC3339))}
+	}
+	for name, c := range map[string]struct {
+		placed  bool
+		release func(h *sweeper, version vclock.Vector)
+	}{
+		"the feed passes": {true, func(h *sweeper, version vclock.Vector) {
+			h.Do(changefeed.Space, position, session.PatchContext{Patch: fmt.Appendf(nil, `{"since":%q}`, version)})
+		}},
+		"the feed is removed": {true, func(h *sweeper, _ vclock.Vector) { h.Do(changefeed.Space, registration, session.EraseSession{}) }},
+		"the feed cannot read the space": {false, func(h *sweeper, _ vclock.Vector) {
+			h.Do(changefeed.Space, registration, listed(time.UnixMilli(0)))
+		}},
+	} {
+		h := &sweeper{Host: fixture.NewHost(t, "core-1"), held: true, level: true}
+		h.Do(changefeed.Space, registration, session.OpenSession{Labels: map[string]string{"kind": changefeed.Kind, changefeed.CoversLabel: changefeed.CoversAll}})
+		h.Do(changefeed.Space, registration, listed(time.UnixMilli(0).Add(-24*time.Hour))) // before the space came
+		if c.placed {
+			h.Do(fixture.Space, registration, session.OpenSession{Labels: asFeed}) // the space's own feed, which is taken over
+			h.Do(changefeed.Space, position, session.OpenSession{Labels: asFeed})
+		}
+		h.Open(fixture.Space, "visit")
+		h.Do(fixture.Space, "visit", session.ExpireSession{})
+		s := Sweep{Host: dated{h}, Node: "core-1", Rule: &edgesRule{host: h, reported: 100 * time.Hour}, Grace: time.Hour, FreesUnneeded: func() bool { return true }}
+		if err := s.Start(); err != nil {
+			t.Fatal(err)
+		}
+		for _, h.ran = range []time.Duration{0, 2 * time.Hour, 4 * time.Hour} {
+			s.Do()
+		}
+		early := h.forgotten
+		version, err := storeread.Value(h.View, func(r session.Reader) (vclock.Vector, error) { return session.Vector(r, fixture.Space, "visit") })
+		if err != nil {
+			t.Fatal(err)
+		}
+		if name == "the feed is removed" {
+			h.Do(fixture.Space, registration, session.EraseSession{})
+		}
+		c.release(h, version)
+		h.ran = 7 * time.Hour
+		s.Do()
+		if early != 0 || h.forgotten != 1 || h.later != 0 {
+			t.Errorf("%s: %d sessions are forgotten before and %d after, with %d errors; want 0 and 1", name, early, h.forgotten, h.later)
+		}
 	}
 }
 

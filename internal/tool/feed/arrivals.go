@@ -28,13 +28,13 @@ const (
 
 // awaited is a change that was sent with placeholders.
 type awaited struct {
-	Session string    `json:"session"`
+	Session string    `json:"session,omitempty"` // empty after [withoutNames]
 	Op      string    `json:"op"`
 	At      time.Time `json:"at"`
-	Origin  string    `json:"origin"`
+	Origin  string    `json:"origin,omitempty"`
 	Message string    `json:"message,omitempty"` // its id, if the change has one
 	Tool    bool      `json:"tool,omitempty"`    // the value is a result in the ledger of tools
-	Files   []string  `json:"files"`
+	Files   []string  `json:"files,omitempty"`
 
 	pause time.Duration
 	due   time.Time
@@ -46,15 +46,30 @@ func awaitedOf(raw []byte) (*awaited, error) {
 	if err := json.Unmarshal(raw, &c); err != nil || !c.Incomplete() {
 		return nil, err
 	}
-	a := &awaited{Session: c.Session, Op: c.Dot, At: c.At, Origin: c.Origin, Tool: c.Tool != nil, Files: c.MissingFiles}
-	if c.Message != nil {
-		a.Message = c.Message.ID
-	}
+	a := &awaited{Op: c.Dot, At: c.At}
+	a.describe(&c)
 	return a, nil
 }
 
-// await remembers the incomplete changes among those that were sent, and reports whether there were any.
-func (f *Feed) await(sent []Change) (added bool) {
+// describe notes where to look for the values of the change.
+func (a *awaited) describe(c *session.Change) {
+	a.Session, a.Origin, a.Tool, a.Files = c.Session, c.Origin, c.Tool != nil, c.MissingFiles
+	if c.Message != nil {
+		a.Message = c.Message.ID
+	}
+}
+
+// withoutNames returns what a shared feed stores of awaited changes. The names of a pinned space's sessions, messages and
+// files must stay in its regions, so after a restart the feed reads them from the change again.
+func withoutNames(list []*awaited) (bare []*awaited) {
+	for _, a := range list {
+		bare = append(bare, &awaited{Op: a.Op, At: a.At})
+	}
+	return bare
+}
+
+// await remembers the incomplete changes among those that were sent.
+func (f *Feed) await(sent []Change) {
 	for _, c := range sent {
 		if c.awaited == nil {
 			continue
@@ -63,9 +78,8 @@ func (f *Feed) await(sent []Change) (added bool) {
 			f.Log.Warn("too many values are missing; the arrival of the oldest will not be sent", slog.String("op", f.awaited[0].Op))
 			f.awaited = f.awaited[1:]
 		}
-		f.awaited, added = append(f.awaited, c.awaited), true
+		f.awaited, f.awaitedChanged = append(f.awaited, c.awaited), true
 	}
-	return added
 }
 
 // pollWait returns how long the node is to wait for changes.
@@ -104,7 +118,8 @@ func (f *Feed) sendArrivals(ctx context.Context, since string) error {
 			}
 		}
 		f.awaited = slices.DeleteFunc(f.awaited, func(other *awaited) bool { return other == a })
-		if err := f.note(ctx, since, true); err != nil {
+		f.awaitedChanged = true
+		if err := f.moveTo(ctx, since); err != nil {
 			return err
 		}
 	}
@@ -116,6 +131,13 @@ const lookPatience = 10 * time.Second
 
 // lookFor reports whether the node has stopped lacking the values of a change. It returns the change's message as it is now.
 func (f *Feed) lookFor(ctx context.Context, a *awaited) (arrived bool, message *session.Message, err error) {
+	if a.Session == "" {
+		c, err := f.readAgain(ctx, a)
+		if err != nil {
+			return false, nil, err
+		}
+		a.describe(&c)
+	}
 	ctx, cancel := context.WithTimeout(ctx, lookPatience)
 	defer cancel()
 	get := func(rest string, answer any) error {
@@ -150,7 +172,7 @@ func (f *Feed) readAgain(ctx context.Context, a *awaited) (session.Change, error
 	var page struct {
 		Changes []session.Change `json:"changes"`
 	}
-	query := url.Values{"feed": {f.Name}, "op": {a.Op}, "limit": {"1"}, "missing": {"mark"}}
+	query := f.asFeed(url.Values{"op": {a.Op}, "limit": {"1"}, "missing": {"mark"}})
 	if err := f.API.Do(ctx, client.Call{Method: http.MethodGet, Path: client.Path(f.Space, "", "/changes?"+query.Encode())}, &page); err != nil {
 		return session.Change{}, err
 	}
@@ -171,6 +193,11 @@ func (f *Feed) sendArrival(ctx context.Context, a *awaited, content *session.Cha
 	})
 	if err != nil {
 		return fmt.Errorf("encode the arrival of %s: %w", a.Op, err)
+	}
+	if f.SkipCheckpoints {
+		if raw, err = withoutCheckpoints(raw); err != nil {
+			return err
+		}
 	}
 	notice, err := readChange(f.Space, raw)
 	if err == nil {

@@ -1,6 +1,6 @@
-// Package feed passes the changes of a space on to other systems: each change at least once, those
-// of one session in their order. A feed's position is stored in the space itself, so that any machine
-// can continue the feed.
+// Package feed passes changes on to other systems: each change at least once, those of one session in their order.
+// A [Feed] reads one space, and [AllSpaces] runs a Feed for each space. Positions are stored in sessions, so that any machine
+// can continue a feed.
 package feed
 
 import (
@@ -36,7 +36,7 @@ type Sink interface {
 	Close()
 }
 
-// Feed passes changes on.
+// Feed passes the changes of one space on.
 type Feed struct {
 	served bool // a node has served the space to this feed
 
@@ -46,10 +46,21 @@ type Feed struct {
 	Sink  Sink
 	Log   *slog.Logger
 
+	SkipCheckpoints bool // see [withoutCheckpoints]
+
 	// Address is that of the sink. Unless Named is set, the feed [DefaultName] refuses the position of another address.
 	Address string
 	Named   bool // the user gave the name
 
+	// shared says that [AllSpaces] runs the feed beside others. The feed then waits neither for changes nor after a failure.
+	shared bool
+	late   bool // the space came after the first start of the feed, so the feed is owed all of it
+
+	since          string // the position
+	moved          bool   // the stored position is older
+	awaitedChanged bool   // the stored list of awaited changes is older
+
+	tries    retries
 	receiver string          // the hash of Address, for the feed [DefaultName]
 	feeds    map[string]bool // for sessions that are named like a feed's position: whether they hold one
 	awaited  []*awaited      // the oldest first
@@ -59,30 +70,19 @@ type Feed struct {
 }
 
 const (
-	waitFor   = "20s" // for changes; less than the time after which the client takes a node for dead
-	pageSize  = 200
-	noteEvery = time.Hour // the longest time between two writes of the position, unless the receiver is down
+	waitFor  = "20s" // for changes; less than the time after which the client takes a node for dead
+	pageSize = 200
 )
-
-// session returns the name of the session that holds the feed's position.
-func (f *Feed) session() string { return changefeed.Prefix + f.Name }
 
 // Run continues at the feed's position, or starts at the beginning of the space. It returns when ctx
 // ends, or when the node or the sink refuses something for good. The position never moves past a change
 // that the sink has not taken.
 func (f *Feed) Run(ctx context.Context) error {
 	defer f.Sink.Close()
-	since, err := f.begin(ctx)
+	err := f.begin(ctx)
 	for err == nil {
-		var list []Change
-		if list, since, err = f.page(ctx, since); err == nil {
-			err = f.deliver(ctx, list, since)
-		}
-		if err == nil {
-			err = f.sendArrivals(ctx, since)
-		}
-		if err == nil {
-			err = f.keepAlive(ctx, since)
+		if _, err = f.advance(ctx); err == nil {
+			err = f.noteIfDue(ctx)
 		}
 	}
 	if ctx.Err() != nil {
@@ -92,7 +92,27 @@ func (f *Feed) Run(ctx context.Context) error {
 	return err
 }
 
-// deliver sends a page in as many batches as the sink needs, and stores the position after each batch.
+// advance passes on one page of changes, and the values that have arrived. It reports whether the space may have more changes.
+func (f *Feed) advance(ctx context.Context) (more bool, err error) {
+	list, next, more, err := f.page(ctx)
+	if err != nil {
+		return false, err
+	}
+	switch {
+	case len(list) > 0:
+		err = f.deliver(ctx, list, next)
+	case more && f.shared: // in its own space, the write of a position would be the next change
+		err = f.moveTo(ctx, next)
+	default:
+		f.since = next
+	}
+	if err == nil {
+		err = f.sendArrivals(ctx, f.since)
+	}
+	return more, err
+}
+
+// deliver sends a page in as many batches as the sink needs, and moves the position after each batch.
 // end is the position after the page.
 func (f *Feed) deliver(ctx context.Context, list []Change, end string) error {
 	for len(list) > 0 {
@@ -104,7 +124,8 @@ func (f *Feed) deliver(ctx context.Context, list []Change, end string) error {
 		if n < len(list) {
 			position = list[n-1].version
 		}
-		if err := f.note(ctx, position, f.await(list[:n])); err != nil {
+		f.await(list[:n])
+		if err := f.moveTo(ctx, position); err != nil {
 			return err
 		}
 		list = list[n:]
@@ -112,9 +133,11 @@ func (f *Feed) deliver(ctx context.Context, list []Change, end string) error {
 	return nil
 }
 
+// notTakenError ends the turn of a shared feed whose batch the sink may take later.
+type notTakenError struct{ error }
+
 // send tries until the sink has taken some changes from the start of the list, and returns how many.
 func (f *Feed) send(ctx context.Context, list []Change) (int, error) {
-	var tries retries
 	for {
 		batch := f.batches.next(list)
 		err := f.Sink.Send(ctx, batch)
@@ -123,22 +146,27 @@ func (f *Feed) send(ctx context.Context, list []Change) (int, error) {
 		}
 		if err == nil {
 			f.batches.taken()
-			if tries.failures > 0 {
+			if f.tries.failures > 0 {
 				f.Log.Info("the receiver takes changes again")
 			}
+			f.tries = retries{}
 			return len(batch), nil
 		}
 		why := failureOf(err)
 		if why.taken > 0 {
+			f.tries = retries{}
 			return why.taken, nil // the next batch begins with the change that failed
 		}
-		switch step, pause := tries.after(why, len(batch)); step {
+		switch step, pause := f.tries.after(why, len(batch)); step {
 		case split:
 			f.batches.halve(batch)
 			f.Log.Warn("changes not taken; they are sent again in smaller batches", slog.Int("changes", len(batch)), slog.Any("error", err))
 		case giveUp:
 			return 0, fmt.Errorf("the receiver refuses %s: %w", describe(batch), err)
 		case repeat:
+			if f.shared {
+				return 0, notTakenError{err}
+			}
 			f.Log.Warn("changes not taken; they are sent again", slog.Int("changes", len(batch)), slog.Duration("in", pause), slog.Any("error", err))
 			if err := f.sleep(ctx, pause); err != nil {
 				return 0, err
@@ -154,10 +182,7 @@ func (f *Feed) call(ctx context.Context, call client.Call, answer any) error {
 	}
 	for failures := 1; ; failures++ {
 		err := f.API.Do(ctx, call, answer)
-		p, answered := errors.AsType[*client.Problem](err)
-		passing := errors.Is(err, client.ErrUnreachable) || answered && (p.Status >= 500 || p.Status == http.StatusTooManyRequests) ||
-			f.served && client.IsCode(err, "space_elsewhere") || // the space has moved, and the client goes on to its next node
-			call.Method == http.MethodPost && client.IsCode(err, "session_not_found") // the feed's session has yet to reach this node
+		passing := f.passes(&call, err)
 		f.served = f.served || err == nil
 		if !passing || ctx.Err() != nil {
 			return err
@@ -170,6 +195,20 @@ func (f *Feed) call(ctx context.Context, call client.Call, answer any) error {
 	}
 }
 
+// passes reports whether the feed repeats a call that has failed.
+func (f *Feed) passes(call *client.Call, err error) bool {
+	p, answered := errors.AsType[*client.Problem](err)
+	if errors.Is(err, client.ErrUnreachable) || answered && p.Status == http.StatusTooManyRequests {
+		return true
+	}
+	if f.shared { // the fault may be that of one space
+		return false
+	}
+	return answered && p.Status >= 500 ||
+		f.served && client.IsCode(err, "space_elsewhere") || // the space has moved, and the client goes on to its next node
+		call.Method == http.MethodPost && client.IsCode(err, "session_not_found") // the feed's session has yet to reach this node
+}
+
 func (f *Feed) sleep(ctx context.Context, d time.Duration) error {
 	if lifecycle.Sleep(ctx, cmp.Or(f.pause, d)) != nil {
 		return context.Cause(ctx)
@@ -177,110 +216,40 @@ func (f *Feed) sleep(ctx context.Context, d time.Duration) error {
 	return nil
 }
 
-// place is the session in which a feed notes how far it came.
-type place struct {
-	Context struct {
-		Since    string     `json:"since"`
-		Awaited  []*awaited `json:"awaited"`
-		Receiver string     `json:"receiver"`
-	} `json:"context"`
-}
-
-// begin finds out where to go on.
-func (f *Feed) begin(ctx context.Context) (since string, err error) {
-	var at place
-	err = f.call(ctx, client.Call{Method: http.MethodGet, Path: client.Path(f.Space, f.session(), "")}, &at)
-	if client.IsCode(err, "session_not_found", "session_erased") {
-		if err := f.register(ctx); err != nil {
-			return "", fmt.Errorf("begin the feed: %w", err)
-		}
-	} else if err != nil {
-		return "", fmt.Errorf("find where the feed stopped: %w", err)
-	}
-	if err := f.identifyReceiver(&at); err != nil {
-		return "", err
-	}
-	// A node with a session_ttl would have it expire while nothing changes.
-	call := client.Call{Method: http.MethodPost, Path: client.Path(f.Space, f.session(), "/expiry"), Body: []byte(`{"never":true}`)}
-	if err := f.call(ctx, call, nil); err != nil {
-		return "", fmt.Errorf("keep the feed's place: %w", err)
-	}
-	f.awaited, f.noted = at.Context.Awaited, time.Now()
-	if at.Context.Since != "" && f.receiver != "" && f.receiver != at.Context.Receiver {
-		return at.Context.Since, f.note(ctx, at.Context.Since, false)
-	}
-	return at.Context.Since, nil
-}
-
-// register opens the feed's session, with the present version of the space. Nodes give the feed nothing that had expired
-// or was replaced at that version.
-func (f *Feed) register(ctx context.Context) error {
-	var page struct {
-		Held string `json:"held"`
-	}
-	path := client.Path(f.Space, "", "/changes?limit=1&missing=mark&held=true")
-	if err := f.call(ctx, client.Call{Method: http.MethodGet, Path: path}, &page); err != nil {
-		return err
-	}
-	body := rawjson.MustMarshal(map[string]any{
-		"id": f.session(), "labels": map[string]string{"kind": changefeed.Kind}, "context": map[string]string{"began": page.Held},
-	})
-	return f.call(ctx, client.Call{Method: http.MethodPost, Path: client.Path(f.Space, "", "/sessions"), Body: body}, nil)
-}
-
-// keepAlive stores the position again if the feed has not done so for [noteEvery]. Nodes keep nothing for a feed that has
-// been silent for [changefeed.MaxSilence].
-func (f *Feed) keepAlive(ctx context.Context, since string) error {
-	if time.Since(f.noted) < noteEvery {
-		return nil
-	}
-	return f.note(ctx, since, false)
-}
-
-// note stores the position, and the awaited changes if these have changed.
-func (f *Feed) note(ctx context.Context, since string, awaitedChanged bool) error {
-	patch := map[string]any{"since": since}
-	if f.receiver != "" { // in each write, because two feeds that start together both find no position
-		patch["receiver"] = f.receiver
-	}
-	if awaitedChanged {
-		patch["awaited"] = f.awaited
-	}
-	body, err := json.Marshal(patch)
-	if err == nil {
-		call := client.Call{Method: http.MethodPatch, Path: client.Path(f.Space, f.session(), "/context"), Body: body}
-		err = f.call(ctx, call, nil)
-	}
-	if err != nil {
-		return fmt.Errorf("note how far the feed came: %w", err)
-	}
-	f.noted = time.Now()
-	return nil
-}
-
-// page waits for changes. Repeats and the changes of feeds themselves are left out.
-func (f *Feed) page(ctx context.Context, since string) (list []Change, next string, err error) {
+// page waits for changes. Repeats and the changes of feeds themselves are left out. moved reports whether the node gave any change.
+func (f *Feed) page(ctx context.Context) (list []Change, next string, moved bool, err error) {
 	var page struct {
 		Changes []json.RawMessage `json:"changes"`
 		Next    string            `json:"next"`
 	}
-	query := url.Values{"wait": {f.pollWait()}, "limit": {fmt.Sprint(pageSize)}, "feed": {f.Name}}
-	body := rawjson.MustMarshal(map[string]string{"since": since})
+	query := f.asFeed(url.Values{"limit": {fmt.Sprint(pageSize)}})
+	if !f.shared {
+		query.Set("wait", f.pollWait())
+	}
+	body := rawjson.MustMarshal(map[string]string{"since": f.since})
 	call := client.Call{Method: http.MethodPost, Path: client.Path(f.Space, "", "/changes?"+query.Encode()), Body: body}
 	if err := f.call(ctx, call, &page); err != nil {
-		return nil, "", fmt.Errorf("ask for changes: %w", err)
+		return nil, "", false, fmt.Errorf("ask for changes: %w", err)
 	}
 	for _, raw := range page.Changes {
+		if f.SkipCheckpoints {
+			if raw, err = withoutCheckpoints(raw); err != nil {
+				return nil, "", false, err
+			}
+			if raw == nil {
+				continue
+			}
+		}
 		c, err := readChange(f.Space, raw)
 		if err != nil {
-			return nil, "", err
+			return nil, "", false, err
 		}
 		if c.kind == "open" { // the name may have belonged to a session of another kind, or to an erased one
 			delete(f.feeds, c.Session)
 		}
 		of, err := f.isFeed(ctx, c.Session)
 		if err != nil {
-			return nil, "", err
+			return nil, "", false, err
 		}
 		// A "clear" has the id of the "erase" that announces it. So a receiver that has either one drops the other when the
 		// feed is sent again, and keeps the messages that came later.
@@ -291,7 +260,16 @@ func (f *Feed) page(ctx context.Context, since string) (list []Change, next stri
 			list = append(list, c)
 		}
 	}
-	return list, page.Next, nil
+	return list, page.Next, len(page.Changes) > 0, nil
+}
+
+// asFeed adds the parameters to a query with which the node also gives expired and replaced content.
+func (f *Feed) asFeed(query url.Values) url.Values {
+	query.Set("feed", f.Name)
+	if f.shared {
+		query.Set("all_spaces", "true")
+	}
+	return query
 }
 
 // isFeed reports whether a session keeps the place of a feed. Clients may use such a name too.

@@ -22,7 +22,7 @@ const hashRounds = 100_000
 
 // identifyReceiver sets the hash that the feed stores with its position. It refuses the position of another receiver.
 func (f *Feed) identifyReceiver(at *place) (err error) {
-	if f.Name != DefaultName {
+	if f.Name != DefaultName || f.shared { // a feed of all spaces must be given its name
 		return nil
 	}
 	stored := at.Context.Receiver

@@ -282,6 +282,12 @@ func (s *Service) Spaces(context.Context) (list []string, err error) {
 	return slices.Compact(list), err
 }
 
+// ChangedSpaces lists all spaces at once, whatever the cursor.
+func (s *Service) ChangedSpaces(ctx context.Context, _ string, _ time.Duration) (service.ChangedSpaces, error) {
+	spaces, err := s.Spaces(ctx)
+	return service.ChangedSpaces{Spaces: spaces, Next: "any"}, err
+}
+
 // Status describes the fake.
 func (s *Service) Status(ctx context.Context) (service.Status, error) {
 	st := service.Status{

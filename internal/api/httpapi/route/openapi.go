@@ -53,6 +53,8 @@ var queryParams = map[string]struct{ kind, doc string }{
 	"wait":       {"string", "wait so long for something to list, like 30s; at most 5m"},
 	"missing":    {"string", "if the node lacks a large value: mark gives a placeholder and missing_files, fail gives 503 file_away"},
 	"feed":       {"string", "name of the change feed that reads; it also gets the expired and replaced content that it has not delivered"},
+	"all_spaces": {"boolean", "with feed: that feed covers all spaces, and has its positions in the space causeway~feeds"},
+	"changed":    {"string", "for a feed of all spaces: next of an earlier answer, to list the spaces that have changed since; any other text lists all"},
 	"op":         {"string", "in place of since: the page begins with the change of this op, and may lack others"},
 	"held":       {"boolean", "true: the page also gives the version of all that the node has"},
 	"brief":      {"boolean", "true: a write is answered without a body, or with its view alone; in a page the version of each item is empty, in a run of digests that of the space, in the status that of each space"},
