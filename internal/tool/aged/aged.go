@@ -20,6 +20,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/store/inventory"
+	"github.com/causeway-sync/causeway/internal/store/memstore"
 	"github.com/causeway-sync/causeway/internal/sync/feedheads"
 	"github.com/causeway-sync/causeway/internal/sync/sweep"
 	"github.com/causeway-sync/causeway/protocol/replica"
@@ -48,7 +49,7 @@ func Fill(dataDir string, shops, starts int) error {
 	for first := 0; first < shops && err == nil; first += step {
 		err = s.Prepare(func(tx session.Tx) error {
 			for shop := first; shop < min(first+step, shops); shop++ {
-				if err := ageShop(tx, shop, starts); err != nil {
+				if err := putAgedShop(tx, shop, starts); err != nil {
 					return err
 				}
 			}
@@ -59,6 +60,25 @@ func Fill(dataDir string, shops, starts int) error {
 		return fmt.Errorf("age %s: %w", dataDir, err)
 	}
 	return nil
+}
+
+// putAgedShop calls [ageShop] on a store in memory, where its many reads are cheap, and copies the records of the shop's space.
+func putAgedShop(tx session.Tx, shop, starts int) error {
+	draft, space := memstore.New(), []byte(Space(shop))
+	if err := draft.Bulk(func(tx session.Tx) error { return ageShop(tx, shop, starts) }); err != nil {
+		return err
+	}
+	return draft.View(func(r session.Reader) error {
+		for e, err := range r.Scan(nil, nil, false) {
+			if err == nil && bytes.Contains(e.Key, space) {
+				err = tx.Put(bytes.Clone(e.Key), bytes.Clone(e.Value))
+			}
+			if err != nil {
+				return err
+			}
+		}
+		return nil
+	})
 }
 
 // ageShop writes the feeds and the checkpoints of one shop. A real core writes a checkpoint after every [session.WideVersion]
