@@ -39,6 +39,9 @@ func (e *Edge) idle(in Idle) {
 		return
 	}
 	s.baseline = in.Baseline
+	if !s.hasBaseline() { // the store may have a checkpoint all the same
+		e.moved[in.Space] = true
+	}
 	s.listed = slices.Grow(s.listed, len(in.Heads))
 	for _, h := range in.Heads {
 		if _, told := FindHead(s.listed, h.Origin); !told {

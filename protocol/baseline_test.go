@@ -130,6 +130,18 @@ func TestCoveredFeedsTakeNoMemory(t *testing.T) {
 	}
 }
 
+// The first start after an upgrade tells of all feeds, because the store has no baseline yet.
+func TestIdleSpaceGetsABaseline(t *testing.T) {
+	t.Parallel()
+	held := ended(10)
+	e := agedEdge(t, nil, &shelf{{ID: session.CheckpointID{1}, Heads: held}})
+	stepE(t, e, 1, Idle{Space: "s", Heads: held})
+	e.Unload(later)
+	if _, listed := e.InMemory(); listed != 0 {
+		t.Errorf("%d heads are listed, want none", listed)
+	}
+}
+
 func TestCoveredFeedGoesOn(t *testing.T) {
 	t.Parallel()
 	held := ended(4)
