@@ -41,6 +41,7 @@ type Guests struct {
 	pace  protocol.Instant  // limits the rate: no Carry comes more than (GuestBurst-1)*GuestEvery before it
 
 	attached bool
+	unasked  []string         // spaces of which the core node says nothing, because its region does not serve them
 	apart    protocol.Instant // when the last attachment ended
 	limits   *limits.Set
 }
@@ -303,7 +304,7 @@ func (g *Guests) part(at protocol.Instant) {
 }
 
 func (g *Guests) granted(f protocol.AttachGranted) {
-	g.attached, g.next = true, 0
+	g.attached, g.next, g.unasked = true, 0, f.Unasked
 	for _, t := range g.list { // in any order: each for itself
 		t.lacks = make(map[protocol.Feed]vclock.Seq)
 	}
@@ -313,7 +314,7 @@ func (g *Guests) granted(f protocol.AttachGranted) {
 // answered takes what the core node has shown in one part of its answer.
 func (g *Guests) answered(behind []protocol.FeedSeq, unanswered protocol.Unanswered) {
 	for name, t := range g.list { // in any order: each for itself
-		t.shown = t.told && !unanswered.Has(name)
+		t.shown = t.told && !unanswered.Has(name) && !slices.Contains(g.unasked, name)
 	}
 	for _, b := range behind {
 		if t := g.list[b.Space]; t != nil {

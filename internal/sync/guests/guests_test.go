@@ -135,6 +135,9 @@ func TestGuestIsNotJudgedUnseen(t *testing.T) {
 	i.turn()
 	i.note(protocol.AttachGranted{Unanswered: protocol.Unanswered{From: "mall"}})
 	i.want("left out", "mall", guests.Standing{Until: i.at.Later(guests.GuestPatience)})
+	i.note(protocol.AttachGranted{Unasked: []string{"mall"}, Unanswered: protocol.Unanswered{From: "default"}})
+	i.note(protocol.PartAnswered{})
+	i.want("not in this region", "mall", guests.Standing{Until: i.at.Later(guests.GuestPatience)})
 	i.grant()
 	i.want("shown", "mall", guests.Standing{Current: true, Seen: i.wall()})
 }
