@@ -38,6 +38,9 @@ func NextBaseline(r session.Reader, space string) (c protocol.Checkpoint, damage
 
 // Rebase is [replica.Rebase] at a node. near says that the node is an edge that syncs with neighbours.
 func Rebase(tx session.Tx, space string, c protocol.Checkpoint, node string, near bool) (more bool, err error) {
+	if has, err := session.HasCheckpoint(tx, space, ""); !has || err != nil { // the space may have been deleted since c was read
+		return false, err
+	}
 	return replica.Rebase(tx, space, c, func(h protocol.FeedHead) (bool, error) {
 		seq, kept, err := StoredConfirmation(tx, h.Feed, node)
 		return seq >= h.Seq || !kept && !near, err

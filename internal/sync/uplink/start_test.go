@@ -89,3 +89,17 @@ func TestStartLeavesOutCoveredFeeds(t *testing.T) {
 	s.MustUpdate(func(tx session.Tx) error { return MarkUnconfirmed(tx, lost) }) // as after a restore of the core
 	wantDiffering("core-1~a", released.Origin, unsent.Origin, carried.Origin, lost.Origin)
 }
+
+func TestRebaseWritesNothingToADeletedSpace(t *testing.T) {
+	t.Parallel()
+	s := fixture.NewHost(t, "edge-1")
+	readBefore := protocol.Checkpoint{ID: session.CheckpointID{1}, Heads: []protocol.OriginHead{{Origin: "edge-2~a", Head: protocol.Head{Seq: 1}}}}
+	startUplink(s, Config{}).rebase(fixture.Space, readBefore)
+	s.MustUpdate(func(tx session.Tx) error {
+		baseline, feeds, err := replica.Differing(tx, fixture.Space)
+		if baseline != (session.CheckpointID{}) || len(feeds) > 0 {
+			t.Errorf("an empty space has the baseline %x and lists %v", baseline, feeds)
+		}
+		return err
+	})
+}
