@@ -46,8 +46,8 @@ func (u *Uplink) giveUpLost() bool {
 			continue
 		}
 		u.begin(origins.KindGiveUp)
-		before := u.host.Origin()
-		Abandon(u.host, ask, u.machine.Obtainable, maps.Clone(u.Neighbours.Mute(true)), func(moved origins.Reissued) {
+		before, known := u.host.Origin(), u.copyKnown(ask.Space, u.machine.Obtainable)
+		Abandon(u.host, ask, known, maps.Clone(u.Neighbours.Mute(true)), func(moved origins.Reissued) {
 			u.Neighbours.Mute(false)
 			u.goOn(moved.Inputs(before)...) // if it failed, the next repair tells of the op again
 		})

@@ -30,6 +30,8 @@ func (o *operator) Now() protocol.Instant    { return o.now }
 func (o *operator) Wake(protocol.Instant)    {}
 func (o *operator) Touch([]protocol.Feed)    {}
 
+func (o *operator) ViewAround(func(session.Reader) (damage, err error)) error { return nil }
+
 func (o *operator) Rewrite(r origins.Rewrite, _ func(origins.Reissued, error)) {
 	o.reissued = append(o.reissued, r.At)
 }
