@@ -1,5 +1,6 @@
-// Command fleet is the long stage of that name: a core of three serves a chain of shops through an erasure, revocations,
-// restarts, a crash, a new disk and a restore, and loses no write. README.md describes the steps and the report.
+// Command fleet is the long stage of that name: a core of three serves a chain of shops through rollouts, an erasure,
+// revocations, restarts, a crash, a new disk and a restore, and loses no write.
+// README.md describes the steps and the report.
 //
 // The core nodes, head office and three shops are processes of the binary under test. The other shops are light edges in
 // this process; see package light. The stage judges the processes only by their commands, their API and their metrics.

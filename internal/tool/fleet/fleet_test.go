@@ -66,6 +66,26 @@ func TestReportIsJudged(t *testing.T) {
 	}
 }
 
+func TestTrialListIsJudged(t *testing.T) {
+	t.Parallel()
+	edges := []service.RolloutEdge{{Node: "a", Version: "new"}, {Node: "b", Version: "old"}}
+	for _, c := range []struct {
+		name   string
+		trying []string
+		users  int
+		ok     bool
+	}{
+		{"the list is right", []string{"a"}, 2, true},
+		{"a shop is not listed", []string{"a"}, 3, false},
+		{"a shop uses the version unseen", []string{"a", "b"}, 2, false},
+		{"a shop only seems to use it", nil, 2, false},
+	} {
+		if err := namesExactly(edges, "new", c.trying, c.users); (err == nil) != c.ok {
+			t.Errorf("%s: namesExactly = %v, want a success: %v", c.name, err, c.ok)
+		}
+	}
+}
+
 func TestParseSockets(t *testing.T) {
 	t.Parallel()
 	const out = "0 0 127.0.0.1:7201 127.0.0.1:40000 cubic rto:204 bytes_sent:95 bytes_acked:90 bytes_received:70 send 1Gbps\n" +

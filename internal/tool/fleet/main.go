@@ -25,8 +25,11 @@ type options struct {
 }
 
 // maxFeeds stays below the number of feeds at which a space gets a checkpoint, which a light edge cannot take.
-// The steps add up to three feeds to a space.
-const maxFeeds = 28
+// The steps add up to four feeds to a space.
+const maxFeeds = 27
+
+// minShops is enough for a trial at a tenth of the shops, and for one refusal that takes no version back.
+const minShops = 12
 
 func main() {
 	var o options
@@ -55,8 +58,8 @@ func (o options) check() error {
 	if flag.NArg() > 0 {
 		errs = append(errs, fmt.Errorf("got the arguments %q, want only flags", flag.Args()))
 	}
-	if o.shops <= realShops {
-		errs = append(errs, fmt.Errorf("-shops: got %d, want more than %d", o.shops, realShops))
+	if o.shops < minShops {
+		errs = append(errs, fmt.Errorf("-shops: got %d, want at least %d", o.shops, minShops))
 	}
 	if o.feeds < 1 || o.feeds > maxFeeds {
 		errs = append(errs, fmt.Errorf("-feeds: got %d, want 1 to %d", o.feeds, maxFeeds))

@@ -112,11 +112,19 @@ func (n *node) answers(ctx context.Context, path, token string, status int) erro
 }
 
 func (n *node) getAs(ctx context.Context, path, token string, status int) (string, error) {
+	return n.call(ctx, http.MethodGet, path, token, nil, status)
+}
+
+// call sends a request, with JSON if content is not nil, and returns the body of the answer.
+func (n *node) call(ctx context.Context, method, path, token string, content io.Reader, status int) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, callLimit)
 	defer cancel()
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, n.URL()+path, nil)
+	req, err := http.NewRequestWithContext(ctx, method, n.URL()+path, content)
 	if err != nil {
 		return "", err
+	}
+	if content != nil {
+		req.Header.Set("Content-Type", "application/json")
 	}
 	if token != "" {
 		req.Header.Set("Authorization", "Bearer "+token)

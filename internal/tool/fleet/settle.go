@@ -67,6 +67,9 @@ func (s *stage) compare(ctx context.Context) error {
 	if err := s.awaitOps(ctx, held, true); err != nil {
 		return err
 	}
+	if err := s.awaitFleetSpace(ctx, s.nodes()); err != nil {
+		return err
+	}
 	talks := make(map[string][]light.Talk)
 	for _, shop := range s.reals {
 		talks[shop.session.Space] = append(talks[shop.session.Space], shop.talk())

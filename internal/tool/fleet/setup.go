@@ -103,7 +103,7 @@ func (s *stage) enrol(ctx context.Context) error {
 		return err
 	}
 	for _, shop := range s.reals {
-		if err := s.join(ctx, shop.node, "--spaces", shop.session.Space); err != nil {
+		if err := s.join(ctx, shop.node, "--spaces", shop.session.Space+","+light.FleetSpace+":read"); err != nil {
 			return err
 		}
 	}
@@ -116,7 +116,8 @@ func (s *stage) enrol(ctx context.Context) error {
 		if err != nil {
 			return fmt.Errorf("enrol %s: %w", name, err)
 		}
-		s.lights[i], err = light.New(light.Config{Own: own, Space: space, Cores: s.office.Core, Starts: s.feeds, Counts: &s.counts})
+		s.lights[i], err = light.New(light.Config{Own: own, Space: space, Cores: s.office.Core, Starts: s.feeds,
+			Rollouts: []string{judgedRollout, trialRollout}, Counts: &s.counts})
 		done()
 		return err
 	})
@@ -142,7 +143,7 @@ func (s *stage) joinLight(ctx context.Context, name, space string) (*credentials
 	ctx, cancel := context.WithTimeout(ctx, s.patience)
 	defer cancel()
 	invited := trust.Invited{Node: name, Role: peers.Edge, Uses: 1, Until: time.Now().Add(time.Hour),
-		Spaces: []trust.Grant{{Space: space, Write: true}}}
+		Spaces: []trust.Grant{{Space: light.FleetSpace}, {Space: space, Write: true}}}
 	told, err := link.Administer(ctx, s.cores[0].Data, trust.AdminAsk{Invite: &invited})
 	if err != nil {
 		return nil, err

@@ -29,6 +29,7 @@ type stage struct {
 	own            processMeter // of this process, which runs the light shops
 	fresh          freshMessages
 	visits         []visit
+	trial          string // the version that a share of the shops tries
 	leaver, stayer string // tokens; the first is revoked
 	// writing is held for reading during each write. So its writer pauses all shops.
 	writing      sync.RWMutex

@@ -10,6 +10,8 @@ import (
 	"path/filepath"
 	"slices"
 	"time"
+
+	"github.com/causeway-sync/causeway/internal/tool/fleet/light"
 )
 
 // step is a row of the report.
@@ -24,6 +26,7 @@ func (s *stage) steps() []step {
 		{"fill", s.fill},
 		{"rolling restart", s.rollingRestart},
 		{"backup", s.backUp},
+		{"rollout", s.rollOut},
 		{"erasure", s.eraseCustomer},
 		{"revocation", s.revokeTokens},
 		{"idle restart", s.idleRestart},
@@ -198,9 +201,10 @@ func (s *stage) newDisk(ctx context.Context) error {
 }
 
 // restore loses the whole core, and restores the backup on each machine. The edges must give back all later writes,
-// the erasure and the revocations.
+// the rollouts, the erasure and the revocations. Head office may write the space of the rollouts, so it stays off until the
+// shops have returned that space.
 func (s *stage) restore(ctx context.Context) error {
-	if err := s.killCores(ctx, s.cores...); err != nil {
+	if err := errors.Join(s.killCores(ctx, s.cores...), s.office.stop()); err != nil {
 		return err
 	}
 	err := inParallel(ctx, len(s.cores), len(s.cores), func(ctx context.Context, i int) error {
@@ -219,10 +223,20 @@ func (s *stage) restore(ctx context.Context) error {
 	if _, err := s.startCores(ctx, s.cores...); err != nil {
 		return err
 	}
+	if err := s.awaitFleetSpace(ctx, s.cores); err != nil {
+		return err
+	}
+	s.note("ok: shops that may only read %s have returned its %d ops", light.FleetSpace, s.lights[0].FleetOps())
+	if err := s.start(ctx, s.office); err != nil {
+		return err
+	}
 	if err := s.settle(ctx); err != nil {
 		return err
 	}
 	s.note("light shops gave back %d ops", s.counts.Again.Load()-again)
+	if err := s.checkTrial(ctx); err != nil {
+		return err
+	}
 	if err := s.awaitVisits(ctx, s.nodes(), true); err != nil {
 		return err
 	}

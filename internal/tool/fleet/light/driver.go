@@ -24,14 +24,12 @@ type driver struct {
 	waiting    []protocol.EdgeInput
 	partitions int // zero until the first attach
 	mover      liveness.Mover
-	released   map[protocol.Feed]vclock.Seq // the highest ever
-	calls      sync.WaitGroup               // to the core
+	calls      sync.WaitGroup // to the core
 }
 
 // open makes the machine, which is first told of the feeds that the shop holds.
 func (d *driver) open(e *Edge, cfg protocol.EdgeConfig, held []protocol.EdgeInput) (err error) {
 	d.edge, d.began, d.waiting = e, time.Now(), held
-	d.released = make(map[protocol.Feed]vclock.Seq)
 	d.machine, err = protocol.NewEdge(cfg, rand.New(rand.NewPCG(rand.Uint64(), rand.Uint64())))
 	return err
 }
@@ -75,8 +73,9 @@ func (d *driver) run(ctx context.Context) error {
 
 func (d *driver) carryOut(ctx context.Context, fail func(error), out *protocol.EdgeOutput) error {
 	for _, r := range out.Released {
-		if before := d.released[r.Feed]; r.Seq > before && r.Origin.Node() == d.edge.name {
-			d.released[r.Feed] = r.Seq
+		before := d.edge.confirmed[r.Feed]
+		d.edge.confirmed[r.Feed] = max(before, r.Seq)
+		if r.Seq > before && r.Origin.Node() == d.edge.name {
 			d.edge.released.Add(uint64(r.Seq - before))
 		}
 	}
@@ -86,7 +85,11 @@ func (d *driver) carryOut(ctx context.Context, fail func(error), out *protocol.E
 		}
 	}
 	for _, l := range out.Lookup {
-		d.waiting = slices.Insert(d.waiting, 0, protocol.EdgeInput(d.edge.chainAt(l.Feed, l.Seq)))
+		at, err := d.chainAt(l.Feed, l.Seq)
+		if err != nil {
+			return err
+		}
+		d.waiting = slices.Insert(d.waiting, 0, protocol.EdgeInput(at))
 	}
 	for _, f := range out.Facts { // before the calls, which need the number of partitions
 		if err := d.notice(f); err != nil {
@@ -111,10 +114,29 @@ func (d *driver) carryOut(ctx context.Context, fail func(error), out *protocol.E
 	return nil
 }
 
-// ingest takes a delivery, which has requests to erase a label, or repeats what the shop holds.
+func (d *driver) chainAt(id protocol.Feed, n vclock.Seq) (protocol.ChainAt, error) {
+	if id.Space == FleetSpace {
+		return d.edge.fleet.chainAt(id, n)
+	}
+	return d.edge.chainAt(id, n), nil
+}
+
+func (d *driver) frame(p protocol.Publish) (protocol.Frame, error) {
+	if p.Space == FleetSpace {
+		return d.edge.fleet.frame(p, d.edge.records.voucherSigners())
+	}
+	return d.edge.frame(p)
+}
+
+// ingest takes a delivery. In the shop's own space that has requests to erase a label, or repeats what the shop holds.
 func (d *driver) ingest(in *protocol.Ingest) error {
+	var ofFleet []*protocol.Frame
 	for i := range in.Frames {
 		f := &in.Frames[i]
+		if f.Space == FleetSpace {
+			ofFleet = append(ofFleet, f)
+			continue
+		}
 		repeated := len(f.Entries)
 		if f.Origin.Node() != d.edge.name {
 			head, added, err := d.edge.takeRequests(f)
@@ -133,7 +155,34 @@ func (d *driver) ingest(in *protocol.Ingest) error {
 		}
 		d.edge.counts.Delivered.Add(int64(repeated))
 	}
+	if err := d.ingestFleet(ofFleet); err != nil {
+		return err
+	}
 	d.waiting = append(d.waiting, protocol.Ingested{Attachment: in.Attachment, N: in.N, Of: in})
+	return nil
+}
+
+// ingestFleet takes the frames of a delivery that are in [FleetSpace].
+func (d *driver) ingestFleet(frames []*protocol.Frame) error {
+	if len(frames) == 0 {
+		return nil
+	}
+	before := d.edge.fleet.persisted()
+	added, err := d.edge.fleet.take(frames)
+	if err != nil {
+		return err
+	}
+	repeated := -added
+	for _, f := range frames {
+		repeated += len(f.Entries)
+	}
+	d.edge.counts.Delivered.Add(int64(repeated))
+	for _, head := range d.edge.fleet.persisted() {
+		if !slices.Contains(before, head) {
+			d.waiting = append(d.waiting, head)
+			d.edge.reportDue.Ring()
+		}
+	}
 	return nil
 }
 
@@ -196,7 +245,7 @@ func (d *driver) publish(ctx context.Context, p protocol.Publish) error {
 		d.waiting = append(d.waiting, uplink.Failed(p.Feed, p.Attempt, protocol.Unknown))
 		return nil
 	}
-	frame, err := d.edge.frame(p)
+	frame, err := d.frame(p)
 	if err != nil {
 		in, early := uplink.NotPublished(p, err)
 		if !early {
@@ -229,7 +278,7 @@ func (d *driver) count(frame protocol.Frame) {
 	counts := d.edge.counts
 	counts.Uploaded.Add(int64(len(frame.Entries)))
 	for i, entry := range frame.Entries {
-		if frame.From+vclock.Seq(i) <= d.released[frame.Feed] {
+		if frame.From+vclock.Seq(i) <= d.edge.confirmed[frame.Feed] {
 			counts.Again.Add(1)
 			counts.AgainBytes.Add(int64(len(entry.Bytes)))
 		}

@@ -28,11 +28,12 @@ import (
 
 // Config describes a shop.
 type Config struct {
-	Own    *credentials.Set // of a node that has joined
-	Space  string
-	Cores  []string // URLs
-	Starts int      // how often the shop has started and written before it first reaches the core
-	Counts *Counts  // may be shared by many shops
+	Own      *credentials.Set // of a node that has joined
+	Space    string
+	Cores    []string // URLs
+	Starts   int      // how often the shop has started and written before it first reaches the core
+	Rollouts []string // in [FleetSpace], which the shop's application uses
+	Counts   *Counts  // may be shared by many shops
 }
 
 // Counts adds up what shops have moved.
@@ -48,8 +49,9 @@ type Counts struct {
 
 // Edge is a shop. [Edge.Run] keeps it in sync; the other methods may be called from any goroutine.
 type Edge struct {
-	History
+	disk
 
+	cfg        Config
 	name       string
 	counts     *Counts
 	link       *link.Link
@@ -59,6 +61,7 @@ type Edge struct {
 	trouble    trouble
 	inputs     chan protocol.EdgeInput // closed by nobody
 	ended      chan struct{}           // closed when the machine takes no more inputs
+	stopped    chan struct{}           // closed when Run returns
 	reportDue  lifecycle.Bell
 	writing    sync.Mutex             // keeps the heads in order on their way to the machine
 	core       atomic.Pointer[string] // nil: not attached
@@ -66,23 +69,57 @@ type Edge struct {
 	released   atomic.Uint64          // ops
 }
 
+// disk is what a shop keeps from one start to the next.
+type disk struct {
+	*History
+	fleet     *fleetCopy
+	ledger    *trust.Ledger
+	confirmed map[protocol.Feed]vclock.Seq // the highest that was ever released; owned by the driver
+}
+
 // New makes a shop that has written a message after each of its starts.
 func New(cfg Config) (*Edge, error) {
-	e := &Edge{History: History{space: cfg.Space}, name: cfg.Own.Who.Name, counts: cfg.Counts,
-		inputs: make(chan protocol.EdgeInput, 64), ended: make(chan struct{}), reportDue: lifecycle.NewBell(),
+	name := cfg.Own.Who.Name
+	fleet, err := newFleetCopy(name, cfg.Rollouts)
+	if err != nil {
+		return nil, err
+	}
+	d := disk{History: &History{space: cfg.Space}, fleet: fleet, ledger: trust.NewLedger(cfg.Own.Root),
+		confirmed: make(map[protocol.Feed]vclock.Seq)}
+	for range cfg.Starts - 1 {
+		if err := d.begin(newOrigin(name)); err != nil {
+			return nil, err
+		}
+	}
+	return start(cfg, d)
+}
+
+// Restart waits until [Edge.Run] has returned, and returns the shop after its next start.
+func (e *Edge) Restart() (*Edge, error) {
+	<-e.stopped
+	next, err := start(e.cfg, e.disk)
+	if err != nil {
+		return nil, err
+	}
+	next.released.Store(e.Released())
+	return next, nil
+}
+
+// start makes a shop with what it has kept, and a new origin.
+func start(cfg Config, d disk) (*Edge, error) {
+	e := &Edge{disk: d, cfg: cfg, name: cfg.Own.Who.Name, counts: cfg.Counts,
+		inputs: make(chan protocol.EdgeInput, 64), ended: make(chan struct{}), stopped: make(chan struct{}), reportDue: lifecycle.NewBell(),
 		trouble: trouble{off: make(chan struct{})}}
 	timeout := time.Duration(edge.DefaultConfig().LinkTimeout)
 	mc := syncconfig.Settings{LinkTimeout: timeout}.EdgeMachine()
-	mc.Node, mc.Instance, mc.Cluster = e.name, randomName(16), cfg.Own.Settings.ClusterName
-	mc.Spaces, mc.Packs = []string{cfg.Space}, true
+	mc.Node, mc.Instance, mc.Cluster, mc.Origin = e.name, randomName(16), cfg.Own.Settings.ClusterName, newOrigin(e.name)
+	mc.Spaces, mc.Packs = []string{FleetSpace, cfg.Space}, true
+	if err := e.begin(mc.Origin); err != nil {
+		return nil, err
+	}
 	var held []protocol.EdgeInput
-	for range cfg.Starts {
-		mc.Origin = vclock.Origin(e.name + "~" + randomName(8))
-		e.begin(mc.Origin)
-		head, err := e.say(Text())
-		if err != nil {
-			return nil, err
-		}
+	for _, head := range append(e.persisted(), e.fleet.persisted()...) {
+		head.Released = e.confirmed[head.Feed]
 		held = append(held, head)
 	}
 	err := e.driver.open(e, mc, held)
@@ -96,13 +133,14 @@ func New(cfg Config) (*Edge, error) {
 	if err != nil {
 		return nil, err
 	}
-	e.records = records{link: e.link, counts: cfg.Counts, due: lifecycle.NewBell(), ledger: trust.NewLedger(cfg.Own.Root)}
+	e.records = records{link: e.link, counts: cfg.Counts, due: lifecycle.NewBell(), ledger: d.ledger}
 	e.pilot = link.NewPilot(e.link, nil, cfg.Cores, e.AttachedTo, slog.New(slog.DiscardHandler))
 	return e, nil
 }
 
 // Run syncs until ctx ends, until the shop is switched off, or until something happens that must not happen to this shop.
 func (e *Edge) Run(ctx context.Context) error {
+	defer close(e.stopped)
 	err := lifecycle.Run(ctx,
 		lifecycle.Part{Name: "sync", Run: e.driver.run},
 		lifecycle.Part{Name: "link", Run: e.runLink},
@@ -117,8 +155,11 @@ func (e *Edge) Run(ctx context.Context) error {
 	return nil
 }
 
-// Write appends a message, and acknowledges it at level local by returning.
+// Write appends a message, and acknowledges it at level local by returning. A shop that is switched off writes nothing.
 func (e *Edge) Write() error {
+	if e.trouble.isOff() {
+		return nil
+	}
 	e.writing.Lock()
 	defer e.writing.Unlock()
 	head, err := e.say(Text())
@@ -231,7 +272,7 @@ func (e *Edge) report(ctx context.Context) error {
 		}
 		timer.Reset(health.ReportEvery)
 		released := e.Released()
-		r := protocol.NodeReport{Node: e.name, Version: "light", Core: core, Spaces: e.space, Removes: true,
+		r := protocol.NodeReport{Node: e.name, Version: "light", Core: core, Spaces: FleetSpace + "," + e.space, Removes: true, Rollouts: e.fleet.inUse(),
 			BytesFree: 20 << 30, Backlog: e.Ops() - released, Sessions: uint64(len(e.Talks())), Absence: []byte("{}")}
 		e.trouble.addTo(&r)
 		if !reports.Due(protocol.Instant(time.Since(began)), core, r) {
@@ -275,3 +316,5 @@ func Text() string {
 }
 
 func randomName(length int) string { return strings.ToLower(rand.Text()[:length]) }
+
+func newOrigin(node string) vclock.Origin { return vclock.Origin(node + "~" + randomName(8)) }

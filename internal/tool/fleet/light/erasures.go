@@ -40,16 +40,14 @@ func (h *History) takeRequests(frame *protocol.Frame) (head protocol.Persisted, 
 
 // statement returns the shop's encoded [erasure.Statement]. None of its sessions has a label, so it has finished a request as
 // soon as it holds it.
-func (h *History) statement() ([]byte, error) {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	marks := erasure.Marks{}
-	for _, f := range h.requests {
-		if head := f.headAt(f.last()); head.Seq > 0 {
-			marks[f.id.Origin] = erasure.Mark{Through: head.Seq, Chain: binary.BigEndian.Uint64(head.Chain[:])}
+func (e *Edge) statement() ([]byte, error) {
+	spaces := map[string]erasure.Marks{e.space: {}, FleetSpace: {}}
+	for _, head := range append(e.persisted(), e.fleet.persisted()...) {
+		if head.Seq > 0 && head.Origin.Node() != e.name {
+			spaces[head.Space][head.Origin] = erasure.Mark{Through: head.Seq, Chain: binary.BigEndian.Uint64(head.Chain[:])}
 		}
 	}
-	return json.Marshal(erasure.Statement{Spaces: map[string]erasure.Marks{h.space: marks}})
+	return json.Marshal(erasure.Statement{Spaces: spaces})
 }
 
 // notes returns what the next reports say about erasures. They have the statement if it has changed, or if a core node may

@@ -23,7 +23,7 @@ type Talk struct {
 	Texts   []string
 }
 
-// History is all that a shop holds, in place of its store. Its methods may be called concurrently.
+// History is all that a shop holds of its own space, in place of its store. Its methods may be called concurrently.
 type History struct {
 	space string
 
@@ -92,11 +92,23 @@ func (h *History) Talks() []Talk {
 	return slices.Clone(h.talks)
 }
 
-// begin has the shop write under a new origin, as after a start.
-func (h *History) begin(origin vclock.Origin) {
+// begin has the shop write under a new origin, as after a start, and writes a first message.
+func (h *History) begin(origin vclock.Origin) error {
+	h.mu.Lock()
+	h.feeds = append(h.feeds, &feed{id: protocol.Feed{Space: h.space, Origin: origin}, began: h.tick().Wall})
+	h.mu.Unlock()
+	_, err := h.say(Text())
+	return err
+}
+
+// persisted returns the heads of all feeds.
+func (h *History) persisted() (heads []protocol.Persisted) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.feeds = append(h.feeds, &feed{id: protocol.Feed{Space: h.space, Origin: origin}, began: h.tick().Wall})
+	for _, f := range slices.Concat(h.feeds, h.requests) {
+		heads = append(heads, f.persisted())
+	}
+	return heads
 }
 
 // tick returns a stamp that is at least a millisecond after the last one.

@@ -13,6 +13,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/cluster/link"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
+	"github.com/causeway-sync/causeway/protocol"
 )
 
 // The pauses are those of a real edge.
@@ -45,6 +46,12 @@ func (e *Edge) Revocations() (count int, settled bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return len(r.ledger.RevokedTokens()), settled
+}
+
+func (r *records) voucherSigners() []protocol.SignerID {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.ledger.VoucherSigners()
 }
 
 // hear has the shop ask soon. It does not wait.
