@@ -27,7 +27,7 @@ const spacesPerAudit = 8
 // indexAudit compares the index of one space with its heads. All lists are sorted.
 type indexAudit struct {
 	covered     map[vclock.Origin]vclock.Seq // the feeds that are held and not listed
-	missing     []vclock.Origin              // not listed, but different from the baseline
+	missing     []vclock.Origin              // different from the baseline, and not listed with the stored head
 	unconfirmed []vclock.Origin              // not listed, but not confirmed by the core
 	surplus     []vclock.Origin              // listed without either reason
 }
@@ -58,8 +58,8 @@ func (n *node) compareIndex(r session.Reader, space string, baseline protocol.Ch
 		return nil, err
 	}
 	type feedState struct {
-		held, inBaseline protocol.Head
-		listed           bool
+		held, inBaseline, inIndex protocol.Head
+		listed                    bool
 	}
 	feeds := map[vclock.Origin]feedState{}
 	for _, h := range heads {
@@ -72,7 +72,7 @@ func (n *node) compareIndex(r session.Reader, space string, baseline protocol.Ch
 	}
 	for _, h := range listed {
 		f := feeds[h.Origin]
-		f.listed = true
+		f.listed, f.inIndex = true, h.Head
 		feeds[h.Origin] = f
 	}
 
@@ -85,6 +85,8 @@ func (n *node) compareIndex(r session.Reader, space string, baseline protocol.Ch
 		}
 		confirmed := seq >= f.held.Seq || !kept && !n.near
 		switch same := f.held == f.inBaseline; {
+		case f.listed && f.inIndex != f.held && f.inIndex.Seq+f.held.Seq > 0:
+			audit.missing = append(audit.missing, origin)
 		case f.listed && same && confirmed && f.held.Seq > 0:
 			audit.surplus = append(audit.surplus, origin)
 		case f.listed:
