@@ -105,20 +105,26 @@ func (n *node) checkDeps(r session.Reader, written []session.Op) {
 // shortAttach is what a node held when it last sent an attach that names a checkpoint.
 type shortAttach struct {
 	request uint64
+	sent    time.Duration
 	held    map[string]vclock.Vector // by space
 }
 
 // noteShort notes what the node holds, if it sends such an attach. A later part of the same space is noted too, also
 // without a checkpoint, because it shows the heads of a later moment.
 func (n *node) noteShort(m protocol.Message) {
-	ask, _ := m.(protocol.Attach)
+	ask, isAttach := m.(protocol.Attach)
+	// After a cut the machine attaches once for its new origin and once for each feed that was cut. Only the last of these
+	// attaches knows all cuts, and it replaces the others.
+	if isAttach && ask.Request != n.short.request && n.short.sent == n.w.now {
+		n.short = shortAttach{}
+	}
 	for _, s := range ask.Spaces {
 		_, begun := n.short.held[s.Space]
 		if s.Checkpoint == (session.CheckpointID{}) && (!begun || n.short.request != ask.Request) {
 			continue
 		}
 		if n.short.request != ask.Request {
-			n.short = shortAttach{ask.Request, map[string]vclock.Vector{}}
+			n.short = shortAttach{ask.Request, n.w.now, map[string]vclock.Vector{}}
 		}
 		_ = n.inspect(func(r session.Reader) error { // with a damaged head the space is not checked
 			held, err := replica.Vector(r, s.Space)
