@@ -228,3 +228,20 @@ func TestLineWithABaseline(t *testing.T) {
 		}
 	}
 }
+
+// An attach that is due while the heads of a commit are told waits for the last of them.
+func TestAttachListsAllHeadsOfACommit(t *testing.T) {
+	t.Parallel()
+	e, held := testEdge(t), ended(2)
+	stepE(t, e, 1, LinkUp{Core: "core-1"})
+	stepE(t, e, later, Wake{}) // the request has failed
+	for _, h := range held {
+		out := stepE(t, e, 2*later, Persisted{Feed: Feed{"s", h.Origin}, Head: h.Head, Released: h.Seq})
+		if len(out.Send) > 0 || out.WakeAt != 2*later+1 {
+			t.Fatalf("a head gives %+v, want only a wake-up at once", out)
+		}
+	}
+	if ask := sent[Attach](t, stepE(t, e, 2*later+1, Wake{}).Send); !slices.Equal(ask.Spaces[0].Feeds, held) {
+		t.Errorf("the attach lists %v, want %v", ask.Spaces[0].Feeds, held)
+	}
+}
