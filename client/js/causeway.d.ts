@@ -401,9 +401,9 @@ export class Client extends EventTarget {
     Promise<{ id: string; spaces: Awaited<ReturnType<Client["eraseLabel"]>>[]; not_covered: string[] }>;
   /** The sessions that wait for a person, oldest first, in all spaces that the token may read. count includes those beyond the limit. */
   waitingSessions(options?: CallOptions & { limit?: number }): Promise<{ waiting: WaitingSession[]; count: number; incomplete?: boolean }>;
-  /** Makes any call of the API at the first node that can answer it. Only a GET and a call with a key are retried. */
+  /** Makes any call of the API at the first node that can answer it. Only a GET and a call with a key are retried. JSON.parse gets the reviver. */
   call(method: string, path: string,
-    options?: WriteOptions & { body?: any; key?: string; signal?: AbortSignal }): Promise<any>;
+    options?: WriteOptions & { body?: any; key?: string; signal?: AbortSignal; reviver?: Parameters<typeof JSON.parse>[1] }): Promise<any>;
   /** Stores a file at a path, and gives its id; see Session.putFile. */
   upload(path: string, file: Blob, options?: FileOptions): Promise<string>;
   /** Reads a file; see Session.file. */

@@ -422,7 +422,7 @@ var Http = class {
    * @param {any} call
    * @returns {Promise<{ answer: any, version: string | null, shown: string | null, behind: boolean, notDurable: boolean }>}
    */
-  async json(attempt, { method, path, body, key, actor, durability, version: expected, brief, view, seen, after, age }) {
+  async json(attempt, { method, path, body, key, actor, durability, version: expected, brief, view, seen, after, age, reviver }) {
     const headers = {
       "Content-Type": body && "application/json",
       ...ageHeaders(age),
@@ -437,7 +437,7 @@ var Http = class {
     const query = brief ? "?brief=true" + (view ? "&" + view : "") : "";
     const { response, parts } = await this.#request(attempt, { method, path: path + query, headers, body });
     const version = response.headers.get("Causeway-Version"), behind = response.headers.has("Causeway-Behind");
-    const answer = parse(parts);
+    const answer = parse(parts, reviver);
     const shown2 = response.headers.get("Causeway-After");
     const facts = { version, shown: shown2, behind, notDurable: lacksLevel(durability, response.status === 202 && version, answer) };
     if (brief && response.ok && version) return { answer: { version, ...view && answer?.view && { view: answer.view } }, ...facts };
@@ -467,10 +467,10 @@ function lacksLevel(level, degraded, answer) {
   if (!level || level === "local") return false;
   return degraded ? answer?.durability !== level : Boolean(answer?.spaces?.some((space) => space.degraded));
 }
-function parse(parts) {
+function parse(parts, reviver) {
   const decoder = new TextDecoder();
   try {
-    return JSON.parse(parts.map((part) => decoder.decode(part, { stream: true })).join(""));
+    return JSON.parse(parts.map((part) => decoder.decode(part, { stream: true })).join(""), reviver);
   } catch {
     return void 0;
   }

@@ -81,14 +81,14 @@ export class Http {
    * @param {any} call
    * @returns {Promise<{ answer: any, version: string | null, shown: string | null, behind: boolean, notDurable: boolean }>}
    */
-  async json(attempt, { method, path, body, key, actor, durability, version: expected, brief, view, seen, after, age }) {
+  async json(attempt, { method, path, body, key, actor, durability, version: expected, brief, view, seen, after, age, reviver }) {
     const headers = { "Content-Type": body && "application/json", ...ageHeaders(age), "Idempotency-Key": key,
       "Causeway-Actor": actor && bytes(actor), "Causeway-Durability": durability, "If-Match": expected, "Causeway-Version": seen, "Causeway-After": after };
     for (const name in headers) if (!headers[name]) delete headers[name];
     const query = brief ? "?brief=true" + (view ? "&" + view : "") : "";
     const { response, parts } = await this.#request(attempt, { method, path: path + query, headers, body });
     const version = response.headers.get("Causeway-Version"), behind = response.headers.has("Causeway-Behind");
-    const answer = parse(parts);
+    const answer = parse(parts, reviver);
     const shown = response.headers.get("Causeway-After");
     const facts = { version, shown, behind, notDurable: lacksLevel(durability, response.status === 202 && version, answer) };
     if (brief && response.ok && version) return { answer: { version, ...(view && answer?.view && { view: answer.view }) }, ...facts };
@@ -131,11 +131,11 @@ function lacksLevel(level, degraded, answer) {
   return degraded ? answer?.durability !== level : Boolean(answer?.spaces?.some((space) => space.degraded));
 }
 
-/** Returns undefined for a body that is not JSON. @type {(parts: Uint8Array[]) => any} */
-function parse(parts) {
+/** Returns undefined for a body that is not JSON. @type {(parts: Uint8Array[], reviver?: any) => any} */
+function parse(parts, reviver) {
   const decoder = new TextDecoder();
   try {
-    return JSON.parse(parts.map((part) => decoder.decode(part, { stream: true })).join(""));
+    return JSON.parse(parts.map((part) => decoder.decode(part, { stream: true })).join(""), reviver);
   } catch {
     return undefined;
   }
