@@ -1,10 +1,12 @@
 // The console of a node: which view is open, who asks, and how the node is.
+import { Actions, dropQuestion } from "./actions.js";
 import { Client, Unavailable } from "./causeway.js";
 import { fill, h } from "./ui.js";
 import { Edge } from "./edge.js";
 import { EdgeList, Sites } from "./sites.js";
 import { Sessions } from "./sessions.js";
 import { Talk } from "./talk.js";
+import { rightsOf } from "./rights.js";
 import { Rollouts } from "./rollouts.js";
 import { Waiting } from "./waiting.js";
 
@@ -23,32 +25,62 @@ const app = {
   node: new URL("..", location.href).href.replace(/\/$/, ""),
   /** @type {Client} */ client: undefined,
   /** @type {any} */ identity: {},
-  queue: "causeway-console", // where unsent writes are in localStorage
+  person: "", // who is signed in: the subject of the token, or "console". No view is open until that is known.
+  /** Where the person's unsent writes are in localStorage. */
+  get queue() {
+    return `causeway-console/${encodeURIComponent(this.person)}`;
+  },
   list: "", // the address of the list that was open last, with its filters
   /** Reads from the node. */
   ask(path, query = {}) {
     const asked = new URLSearchParams(Object.entries(query).filter(([, value]) => value));
     return this.client.call("GET", `/v1/${path}${asked.size ? `?${asked}` : ""}`);
   },
+  /** What the token allows in a space or a session. @param {string} [space] @param {string} [session] */
+  rights: (space, session) => rightsOf(app.identity, space, session),
+  /** @type {Actions["button"]} */ button: (text, run, options) => actions.button(text, run, options),
+  /** @type {Actions["act"]} */ act: (key, run, name) => actions.act(key, run, name),
   look,
   count,
   draw() {
-    fill($("main"), trouble ? [refused()] : view.draw());
-    if (!trouble) view.drawn?.();
+    fill($("main"), trouble ? [refused()] : (view?.draw() ?? [h("p", {}, "Asking the node …")]));
+    if (!trouble) view?.drawn?.();
   },
 };
+const actions = new Actions(app);
 
 let view, trouble, open; // what is open, why nothing can be shown, and the address of both
 let tab; // the entry of the navigation that the view belongs to
 let waiting; // how many conversations wait for a person; "?" if the node did not tell
 
+/** Uses another token from here on. @param {string} token */
 function enter(token) {
-  if (token) sessionStorage.setItem("token", token);
+  sessionStorage.setItem("token", token);
+  sessionStorage.removeItem("identity");
+  become(undefined);
+}
+
+/** Closes what belongs to the person before. @param {{ subject?: string } | undefined} identity undefined until the node has told it */
+function become(identity) {
+  closeView();
+  actions.reset();
   app.client?.close();
-  const kept = sessionStorage.getItem("token") ?? "";
-  const actor = kept ? undefined : "console"; // a token says who it is
-  app.client = new Client({ nodes: [app.node], actor, token: kept, queue: app.queue });
-  open = waiting = undefined;
+  app.identity = identity ?? { scope: "" };
+  app.person = identity ? personOf(identity) : "";
+  app.list = "";
+  waiting = undefined;
+  const token = sessionStorage.getItem("token") ?? "",
+    actor = token ? undefined : "console"; // a token says who it is
+  app.client = new Client({ nodes: [app.node], actor, token, queue: app.queue });
+}
+
+/** @param {{ subject?: string }} identity */
+const personOf = (identity) => identity.subject ?? "console";
+
+function closeView() {
+  view?.close?.();
+  dropQuestion();
+  view = trouble = open = undefined;
 }
 
 function refused() {
@@ -85,26 +117,30 @@ async function go() {
     history.replaceState(null, "", location.pathname);
     enter(given);
   }
-  const [path, query] = location.hash.slice(1).split("?"),
-    [name, ...names] = path.split("/");
-  if (open !== location.hash) {
+  openView();
+  await look();
+}
+
+function openView() {
+  if (open === location.hash) return;
+  closeView();
+  if (app.person) {
+    const [path, query] = location.hash.slice(1).split("?"),
+      [name, ...names] = path.split("/");
     open = location.hash;
-    trouble = undefined;
-    view?.close?.();
     view = new (views[name] ?? Sites)(app, names.map(decodeURIComponent), new URLSearchParams(query));
     tab = { session: app.list === "#waiting" ? "waiting" : "sessions", edge: "", edges: "" }[name] ?? name;
-    drawHeader();
-    scrollTo(0, 0);
-    app.draw();
-    if (document.activeElement === document.body) $("main").focus(); // what had the focus has gone with the view before
   }
-  await look();
+  drawHeader();
+  scrollTo(0, 0);
+  app.draw();
+  if (document.activeElement === document.body) $("main").focus(); // what had the focus has gone with the view before
 }
 
 function drawHeader() {
   const node = app.identity.node ?? "causeway";
   $("where").textContent = node;
-  document.title = `${waiting ? `(${waiting}) ` : ""}${view.title} · ${node}`;
+  document.title = `${waiting ? `(${waiting}) ` : ""}${view?.title ?? "Console"} · ${node}`;
   const link = (to, ...title) => h("a", { href: "#" + to, "aria-current": to === tab ? "page" : undefined }, title);
   fill($("nav"), [
     link("", "Sites"),
@@ -130,14 +166,23 @@ function count(limit = 1) {
 const isRefusal = (error) => typeof error?.code === "string" && ![429, 503].includes(error.status);
 
 async function look() {
-  const looking = view,
-    counted = count(view.limit);
+  const { client } = app,
+    looking = view,
+    counted = view && count(view.limit);
   try {
-    app.identity = await app.ask("identity");
+    const identity = await app.ask("identity");
+    if (client !== app.client) return; // the token has changed
+    sessionStorage.setItem("identity", JSON.stringify(identity)); // a reload knows the person also while the node is away
+    if (personOf(identity) !== app.person) {
+      become(identity);
+      return go();
+    }
+    app.identity = identity;
     await looking.look(counted);
-    trouble = undefined;
+    if (looking === view) trouble = undefined;
     say("");
   } catch (error) {
+    if (client !== app.client) return; // closing the client has ended its requests
     const problem = [error.problem, error, error.cause].find(isRefusal);
     if (problem && looking === view) trouble = problem;
     else if (!problem && !(error instanceof Unavailable)) throw error;
@@ -160,5 +205,5 @@ $("skip").onclick = (event) => {
 };
 document.addEventListener("visibilitychange", () => document.hidden || look());
 setInterval(() => (document.hidden ? count() : look()), EVERY); // the title of a hidden tab is still seen
-enter();
+become(JSON.parse(sessionStorage.getItem("identity")) ?? undefined);
 go();

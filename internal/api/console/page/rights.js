@@ -18,14 +18,18 @@ function matches(pattern, name) {
  * @param {{ scope?: string, say?: string[] }} identity the answer of /v1/identity; it has no scope where no token is needed
  * @param {string} space
  */
-export function rightsOf({ scope = "erase:*", say }, space, session = "") {
+export function rightsOf({ scope = "admin", say }, space = "", session = "") {
   const has = (/** @type {string} */ right, name = "") =>
     scope.split(" ").some((word) => {
       const [, given, spaces, sessions] = /^(\w+):([^/]+)(?:\/(.+))?$/.exec(word) ?? [];
       if (levels.indexOf(given) < levels.indexOf(right)) return word === "admin";
       return matches(spaces, space) && (!sessions || (name !== "" && matches(sessions, name)));
     });
+  const words = scope.split(" "),
+    admin = words.includes("admin");
   return {
+    admin,
+    status: admin || words.includes("status"),
     list: has("read"),
     write: has("write", session),
     reply: has("write", session) && (!say || say.includes("assistant")),
