@@ -60,16 +60,17 @@ func (w *world) checkLateIn(space string, kept map[string]bool) {
 			wanted[op.Session] = true
 		}
 	})
-	n.eachOp(space, func(op *session.Op, _ *session.Record) {
+	n.eachOp(space, func(op *session.Op, rec *session.Record) {
 		held, forgotten := known[op.Session]
 		if !forgotten || wanted[op.Session] || held.Covers(op.Dot) {
 			return
 		}
-		id, ok := w.callOf[stampedName(op)]
+		write := w.ledger.WriteByHash(op, rec.Hash)
+		id, ok := w.callOf[write]
 		if !ok || w.history.ExcusedCalls[id] || w.history.Calls[id].Outcome != check.OK {
 			return
 		}
-		for _, v := range w.said[stampedName(op)] {
+		for _, v := range write.Values() {
 			w.judged["what came too late is kept"]++
 			if !kept[v] && !w.history.Excused[v] {
 				w.problem("what came too late is kept", n.lane,
@@ -91,15 +92,15 @@ func (w *world) redactedValues(op *session.Op) []string {
 	if op.Fate != session.Blanked || message == "" || !slices.ContainsFunc(w.history.Calls, redacts) {
 		return nil
 	}
-	return w.said[stampedName(op)]
+	return w.ledger.WriteOf(op).Values()
 }
 
 // noteFreed tells the checkers if an op has come to the node without its values, or without its redacted text.
-func (n *node) noteFreed(e protocol.Entry, original *session.Op) {
+func (n *node) noteFreed(e protocol.Entry, original *ledger.Write) {
 	if !e.Hollow {
 		return
 	}
-	call, known := n.w.callOf[stampedName(original)]
+	call, known := n.w.callOf[original]
 	if op, err := session.DecodeOp(e.Bytes); err != nil || !op.Freed() && op.Fate == session.Intact || !known {
 		return
 	}

@@ -54,7 +54,7 @@ func (d *disk) noteReceived(f *protocol.Frame) {
 		if op := d.n.w.ledger.Carried(e); op != nil {
 			op.AtCore = op.AtCore || d.n.core != nil
 			d.holds.Received = append(d.holds.Received, op)
-			d.n.noteFreed(e, &op.Op)
+			d.n.noteFreed(e, op.Write)
 		}
 	}
 }

@@ -459,7 +459,7 @@ func (w *world) holdsOp(n, c *node, f protocol.Feed, seq vclock.Seq) bool {
 	return false
 }
 
-// stampedName names an op by space, dot and stamp: an erasure leaves those, and a clone has other stamps.
+// stampedName names an op by space, dot and stamp: an erasure leaves those, and a clone has other stamps unless its clock is behind.
 func stampedName(op *session.Op) string {
 	return fmt.Sprint("hollow ", op.Space, " ", op.Dot, " ", op.Stamp)
 }

@@ -77,7 +77,7 @@ func (n *node) ops(space string) ([]check.Op, error) {
 					}
 					o := l.shown
 					if l.op.Fate != session.Intact { // the checkers know a redacted op by its values
-						o.Values = n.w.saidBy(l.op)
+						o.Values = n.w.ledger.WriteByHash(l.op, e.Hash).Values()
 					}
 					if o.Carried && slices.Equal(o.Values, []string{""}) { // the copy of a redacted message; see redactedValue
 						o.Values = nil
@@ -101,15 +101,6 @@ func (n *node) ops(space string) ([]check.Op, error) {
 		return nil
 	})
 	return list, err
-}
-
-// saidBy returns the values that a client wrote in an op. After a fork, the op has another dot than the client was told.
-func (w *world) saidBy(op *session.Op) []string {
-	values, told := w.said[stampedName(op)]
-	if write := w.ledger.WriteOf(op); !told && write != nil {
-		return w.said[stampedName(&write.Ops[0].Op)]
-	}
-	return values
 }
 
 // listed is an op as lists of changes show it.

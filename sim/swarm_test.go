@@ -21,6 +21,10 @@ import (
 // make explore run as many as there is time for.
 const swarmSeeds = 60
 
+// regressingSeeds are run besides. In each, an edge resumes unnoticed from a memory snapshot, and hears of its later ops
+// before it writes again. Whether that happens in one of the first seeds is left to the timing of a single write.
+var regressingSeeds = []int{76, 78, 81}
+
 func TestSwarm(t *testing.T) {
 	t.Parallel()
 	need.Full(t)
@@ -28,14 +32,23 @@ func TestSwarm(t *testing.T) {
 	if err != nil {
 		t.Fatalf("CAUSEWAY_SEEDS: %v", err)
 	}
+	var seeds []int
+	for seed := 1; seed <= count; seed++ {
+		seeds = append(seeds, seed)
+	}
+	for _, seed := range regressingSeeds {
+		if count >= swarmSeeds && seed > count {
+			seeds = append(seeds, seed)
+		}
+	}
 	var facts [2]map[string]int
 	t.Run("seeds", func(t *testing.T) {
 		for worker := range facts {
 			facts[worker] = map[string]int{}
 			t.Run(fmt.Sprint(worker), func(t *testing.T) {
 				t.Parallel()
-				for seed := 1 + worker; seed <= count; seed += len(facts) {
-					r := runSeed(t, uint64(seed), generate.Shape{Cores: 3, Edges: 5})
+				for i := worker; i < len(seeds); i += len(facts) {
+					r := runSeed(t, uint64(seeds[i]), generate.Shape{Cores: 3, Edges: 5})
 					for name, n := range r.Facts {
 						facts[worker][name] += n
 					}

@@ -78,11 +78,11 @@ func (w *world) noteConflicts(r session.Reader, space string, conflicts []sessio
 		if err != nil {
 			return err
 		}
-		op, _, err := session.OpAt(r, space, dot)
+		op, rec, err := session.OpAt(r, space, dot)
 		if err != nil {
 			return err
 		}
-		if write := w.ledger.WriteOf(&op); write != nil {
+		if write := w.ledger.WriteByHash(&op, rec.Hash); write != nil {
 			write.InConflict = true
 		}
 	}

@@ -98,7 +98,25 @@ func (l *Ledger) add(op *Op, write *Write) {
 	l.at[placeOf(&op.Op)] = append(l.at[placeOf(&op.Op)], op)
 }
 
-// WriteOf returns the write that an op belongs to, or nil. The op may have been emptied by an erasure.
+// WriteByHash returns the write of a stored op, or nil. An op keeps its hash when it is emptied, and only the hash tells
+// such an op from its twin: two copies of a process whose clock is behind give the same dot and stamp to different ops.
+func (l *Ledger) WriteByHash(op *session.Op, hash protocol.Hash) *Write {
+	if known := l.byHash[hash]; known != nil {
+		return known.Write
+	}
+	return l.WriteOf(op)
+}
+
+// Values returns the values that the author gave to a write. It returns nil for a nil write, and for one that the
+// ledger has only seen emptied.
+func (l *Write) Values() []string {
+	if l == nil || l.Ops[0].Fate != session.Intact {
+		return nil
+	}
+	return ValuesOf(&l.Ops[0].Op)
+}
+
+// WriteOf returns the write that an op belongs to, or nil. For an op that may have been emptied, prefer [Ledger.WriteByHash].
 func (l *Ledger) WriteOf(op *session.Op) *Write {
 	if write := l.byName[writeName(op)]; write != nil {
 		return write
