@@ -36,12 +36,14 @@ func Print(t testing.TB, url string, flags ...string) string {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), stepTimeout)
 	defer cancel()
-	cmd := exec.CommandContext(ctx, Path(t), slices.Concat(commonFlags, flags, []string{"--user-data-dir=" + newProfile(t), url})...)
+	own := []string{"--enable-logging=stderr", "--user-data-dir=" + newProfile(t), url}
+	cmd := exec.CommandContext(ctx, Path(t), slices.Concat(commonFlags, flags, own)...)
 	var out, errs bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &out, &errs
 	if err := cmd.Run(); err != nil {
 		t.Fatalf("%s: %v\n%s", cmd.Path, err, errs.String())
 	}
+	reportLogged(t, errs.String())
 	return out.String()
 }
 

@@ -3,5 +3,5 @@
 //
 // The browser is $CAUSEWAY_BROWSER, or the first in the path; without one the
 // test is skipped. It runs without a window, with a profile of its own, and is
-// gone when the test ends.
+// gone when the test ends. An uncaught error or an unhandled rejection in the page fails the test.
 package browsertest

@@ -43,8 +43,10 @@ func OpenWith(t testing.TB, program, url string, width, height int, flags ...str
 	t.Cleanup(cancel)
 	browser, quit := chromedp.NewExecAllocator(ctx, options...)
 	t.Cleanup(quit)
-	tab, closeTab := chromedp.NewContext(browser)
+	var errors uncaught
+	tab, closeTab := chromedp.NewContext(browser, chromedp.WithListener(errors.record))
 	t.Cleanup(closeTab)
+	t.Cleanup(func() { errors.report(t) })
 	p := &Page{t: t, tab: tab, kill: cancel}
 	p.Size(width, height)
 	p.Go(url)
