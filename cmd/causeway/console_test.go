@@ -216,8 +216,6 @@ func TestConsoleWithToken(t *testing.T) {
 	o.Eval(`document.querySelector("[name=token]").focus()`)
 	o.Type(tokenOf(t, own, "read:default"))
 	o.Enter()
-	o.sees("want status in its scope")
-	o.Eval(`location.hash = "sessions"`)
 	o.sees("There are none.")
 	expired := func(c *token.Claims) { c.Issued, c.Expires = c.Issued.Add(-2*time.Hour), c.Issued.Add(-time.Hour) }
 	o.Eval(fmt.Sprintf("location.hash = 'token=%s'", tokenOf(t, own, "read:default", expired)))

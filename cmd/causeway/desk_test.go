@@ -165,8 +165,7 @@ func TestDeskRights(t *testing.T) {
 				claims.Say = []string{c.say}
 			}
 		})))
-		o.sees("want status in its scope")
-		o.Eval(`location.hash = "sessions"`)
+		o.Until(`location.hash === "#sessions"`)
 		o.sees("ö@x (1)")
 		o.is(buttons, c.list)
 		o.Eval(`document.querySelector(".inbox a").click()`)

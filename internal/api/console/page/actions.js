@@ -4,7 +4,7 @@ import { fill, h } from "./ui.js";
 const $ = (/** @type {string} */ id) => document.getElementById(id);
 
 /** The node's reason for an error, also where the client has wrapped it. @param {any} error */
-export const reasonOf = (error) => (error.problem ?? error).message.replace(/\.?$/, ".");
+export const reasonOf = (error) => String((error?.problem ?? error)?.message ?? error).replace(/\.?$/, ".");
 
 export class Actions {
   #app;
@@ -56,6 +56,12 @@ export class Actions {
     await this.#app.look().finally(() => pending.delete(id));
     this.#app.draw();
     return succeeded;
+  }
+
+  /** Shows an error that nothing has caught. @param {unknown} error */
+  showUncaught(error) {
+    this.#failures.set("uncaught", `The page has failed: ${reasonOf(error)}`);
+    this.#drawFailures();
   }
 
   /** Forgets the actions of the person who leaves, and also how the pending ones end. */

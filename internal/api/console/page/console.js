@@ -1,7 +1,9 @@
 // The console of a node: which view is open, who asks, and how the node is.
-import { Actions, dropQuestion } from "./actions.js";
+import { Actions, dropQuestion, reasonOf } from "./actions.js";
+import { mayOpen, parseAddress } from "./addresses.js";
 import { Client, Unavailable } from "./causeway.js";
-import { fill, h } from "./ui.js";
+import { drawRefusal, notice, wantsToken } from "./notices.js";
+import { fill, h, limitLinks, plural } from "./ui.js";
 import { Edge } from "./edge.js";
 import { EdgeList, Sites } from "./sites.js";
 import { Sessions } from "./sessions.js";
@@ -13,15 +15,11 @@ import { Waiting } from "./waiting.js";
 const EVERY = 5000; // ms between looks at what has no events
 const $ = (id) => document.getElementById(id);
 const views = { "": Sites, edge: Edge, edges: EdgeList, sessions: Sessions, session: Talk, rollouts: Rollouts, waiting: Waiting };
-const refusals = {
-  token_needed: "This node wants to know who asks.",
-  token_invalid: "This token is not valid here.",
-  token_expired: "This token has expired.",
-  token_revoked: "This token was revoked.",
-};
+/** The navigation. The first screen is the first of these that the token may read. */
+const tabs = { "": "Sites", sessions: "Conversations", rollouts: "Rollouts", waiting: "Waiting" };
 
 /** What the views share. */
-const app = {
+export const app = {
   node: new URL("..", location.href).href.replace(/\/$/, ""),
   /** @type {Client} */ client: undefined,
   /** @type {any} */ identity: {},
@@ -43,11 +41,14 @@ const app = {
   look,
   count,
   draw() {
-    fill($("main"), trouble ? [refused()] : (view?.draw() ?? [h("p", {}, "Asking the node …")]));
+    fill($("main"), trouble ? [drawRefusal(trouble, signIn)] : (view?.draw() ?? [h("p", {}, "Asking the node …")]));
     if (!trouble) view?.drawn?.();
+    drawHeader();
   },
 };
 const actions = new Actions(app);
+const allowed = (/** @type {string} */ hash) => mayOpen(app.identity, hash);
+const allowedTabs = () => Object.keys(tabs).filter((name) => allowed(`#${name}`));
 
 let view, trouble, open; // what is open, why nothing can be shown, and the address of both
 let tab; // the entry of the navigation that the view belongs to
@@ -60,6 +61,18 @@ function enter(token) {
   become(undefined);
 }
 
+/** @param {string} token */
+function signIn(token) {
+  enter(token);
+  go();
+}
+
+/** The next person does not see which page was open. */
+function signOut() {
+  history.replaceState(null, "", location.pathname);
+  signIn("");
+}
+
 /** Closes what belongs to the person before. @param {{ subject?: string } | undefined} identity undefined until the node has told it */
 function become(identity) {
   closeView();
@@ -70,7 +83,7 @@ function become(identity) {
   app.list = "";
   waiting = undefined;
   const token = sessionStorage.getItem("token") ?? "",
-    actor = token ? undefined : "console"; // a token says who it is
+    actor = identity?.subject ? undefined : "console"; // a token says who it is
   app.client = new Client({ nodes: [app.node], actor, token, queue: app.queue });
 }
 
@@ -80,33 +93,8 @@ const personOf = (identity) => identity.subject ?? "console";
 function closeView() {
   view?.close?.();
   dropQuestion();
+  fill($("main"), []);
   view = trouble = open = undefined;
-}
-
-function refused() {
-  const ask = (event) => {
-    event.preventDefault();
-    enter(event.target.elements.token.value.trim());
-    go();
-  };
-  if (!refusals[trouble.code]) {
-    const title = trouble.code === "scope_missing" ? "Your token does not show this." : "The node cannot show this.";
-    return h("section", { className: "card bad" }, h("h1", {}, title), h("p", {}, trouble.message));
-  }
-  return h(
-    "form",
-    { className: "card", onsubmit: ask },
-    h("h1", {}, refusals[trouble.code]),
-    h(
-      "p",
-      {},
-      "Paste a token. An administrator makes one: ",
-      h("code", {}, "causeway token create NAME --scope 'read:*,status'"),
-    ),
-    h("label", {}, "Token ", h("input", { name: "token", type: "password", autocomplete: "off", required: true })),
-    " ",
-    h("button", {}, "Let me in"),
-  );
 }
 
 /** Opens what the address says, or looks again. */
@@ -125,29 +113,38 @@ function openView() {
   if (open === location.hash) return;
   closeView();
   if (app.person) {
-    const [path, query] = location.hash.slice(1).split("?"),
-      [name, ...names] = path.split("/");
+    const [first] = allowedTabs();
+    if (!location.hash && first) history.replaceState(null, "", `#${first}`);
     open = location.hash;
-    view = new (views[name] ?? Sites)(app, names.map(decodeURIComponent), new URLSearchParams(query));
-    tab = { session: app.list === "#waiting" ? "waiting" : "sessions", edge: "", edges: "" }[name] ?? name;
+    const address = parseAddress(open);
+    view = makeView(address);
+    tab = { session: app.list === "#waiting" ? "waiting" : "sessions", edge: "", edges: "", rollout: "rollouts" }[address?.name] ?? address?.name;
   }
-  drawHeader();
   scrollTo(0, 0);
   app.draw();
   if (document.activeElement === document.body) $("main").focus(); // what had the focus has gone with the view before
 }
 
+/** @param {ReturnType<typeof parseAddress>} address */
+function makeView(address) {
+  if (!allowedTabs().length) return notice("Your token shows no page of the console.", "The console needs the scope status, or a right to read conversations.");
+  if (!address || !Object.hasOwn(views, address.name)) {
+    return notice("The console has no such page.", `Check the address ${location.hash}. That of a conversation is #session/SPACE/NAME.`);
+  }
+  return new views[address.name](app, address.names, address.query);
+}
+
 function drawHeader() {
-  const node = app.identity.node ?? "causeway";
+  const node = app.identity.node ?? "causeway",
+    asking = wantsToken(trouble);
   $("where").textContent = node;
-  document.title = `${waiting ? `(${waiting}) ` : ""}${view?.title ?? "Console"} · ${node}`;
-  const link = (to, ...title) => h("a", { href: "#" + to, "aria-current": to === tab ? "page" : undefined }, title);
-  fill($("nav"), [
-    link("", "Sites"),
-    link("sessions", "Conversations"),
-    link("rollouts", "Rollouts"),
-    link("waiting", "Waiting", Boolean(waiting) && [" ", h("b", { className: "count" }, waiting)]),
-  ]);
+  document.title = asking || !view ? node : `${waiting ? `(${waiting}) ` : ""}${view.title} · ${node}`;
+  const badge = Boolean(waiting) && [" ", h("b", { className: "count" }, waiting)];
+  const link = (to) => h("a", { key: to, href: `#${to}`, "aria-current": to === tab ? "page" : undefined }, tabs[to], to === "waiting" && badge);
+  fill($("nav"), asking ? [] : allowedTabs().map(link));
+  const unsent = app.client.waiting.length,
+    confirm = unsent ? `This browser has ${plural(unsent, "unsent change")} of yours. Nothing is sent until you sign in here again.` : undefined;
+  fill($("person"), sessionStorage.getItem("token") ? [h("span", {}, app.identity.subject), app.button("Sign out", signOut, { confirm })] : []);
 }
 
 /** Reads who waits for a person, and shows their number. A failure shows as "?", and only the list says more. */
@@ -179,25 +176,35 @@ async function look() {
     }
     app.identity = identity;
     await looking.look(counted);
-    if (looking === view) trouble = undefined;
+    if (looking !== view) return;
+    trouble = undefined;
     say("");
   } catch (error) {
     if (client !== app.client) return; // closing the client has ended its requests
+    if (looking !== view) return; // the open view has a look of its own
     const problem = [error.problem, error, error.cause].find(isRefusal);
-    if (problem && looking === view) trouble = problem;
-    else if (!problem && !(error instanceof Unavailable)) throw error;
-    else if (/_away$/.test(error.cause?.code)) say(`This cannot be shown now: ${error.cause.title}.`);
-    else if (error.cause?.status === 429) say("The node is busy. What stands here is from before.");
-    else if (!problem) say(`${app.identity.node ?? "The node"} does not answer. What stands here is from before.`);
+    if (problem) trouble = problem;
+    say(problem ? "" : explainFailedLook(error));
   }
-  drawHeader();
-  if (looking === view) app.draw();
+  app.draw();
+}
+
+/** @param {any} error one that leaves the view on the screen */
+function explainFailedLook(error) {
+  if (/_away$/.test(error.cause?.code)) return `This cannot be shown now: ${error.cause.title}.`;
+  if (error.cause?.status === 429) return "The node is busy. What stands here is from before.";
+  if (error instanceof Unavailable) return `${app.identity.node ?? "The node"} does not answer. What stands here is from before.`;
+  if (!error.status) reportError(error); // not an answer of the node, so a fault of the page
+  return `This cannot be shown now: ${reasonOf(error)}`;
 }
 
 function say(text) {
   if ($("state").textContent !== text) $("state").textContent = text;
 }
 
+limitLinks(allowed);
+addEventListener("error", ({ error, message }) => actions.showUncaught(error ?? message));
+addEventListener("unhandledrejection", ({ reason }) => actions.showUncaught(reason));
 addEventListener("hashchange", go);
 $("skip").onclick = (event) => {
   event.preventDefault(); // a new address would open another view

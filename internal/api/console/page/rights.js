@@ -16,20 +16,23 @@ function matches(pattern, name) {
 /**
  * The rules are those of "Rights" in docs/reference/http.md.
  * @param {{ scope?: string, say?: string[] }} identity the answer of /v1/identity; it has no scope where no token is needed
- * @param {string} space
+ * @param {string} space without one, the rights are those that the token has in any space
  */
 export function rightsOf({ scope = "admin", say }, space = "", session = "") {
-  const has = (/** @type {string} */ right, name = "") =>
-    scope.split(" ").some((word) => {
-      const [, given, spaces, sessions] = /^(\w+):([^/]+)(?:\/(.+))?$/.exec(word) ?? [];
-      if (levels.indexOf(given) < levels.indexOf(right)) return word === "admin";
-      return matches(spaces, space) && (!sessions || (name !== "" && matches(sessions, name)));
-    });
   const words = scope.split(" "),
     admin = words.includes("admin");
+  const grants = words
+    .map((word) => /^(read|write|erase):([^/]+)(?:\/(.+))?$/.exec(admin ? "erase:*" : word))
+    .filter((grant) => grant && (!space || matches(grant[2], space)))
+    .map(([, level, , sessions]) => ({ level, sessions }));
+  const has = (/** @type {string} */ right, name = "") =>
+    grants.some(({ level, sessions }) => levels.indexOf(level) >= levels.indexOf(right) && (!sessions || (name !== "" && matches(sessions, name))));
   return {
     admin,
     status: admin || words.includes("status"),
+    readSome: grants.length > 0,
+    readRollouts: grants.some(({ sessions }) => !sessions || sessions.startsWith("rollout:")),
+    read: has("read", session),
     list: has("read"),
     write: has("write", session),
     reply: has("write", session) && (!say || say.includes("assistant")),

@@ -82,11 +82,20 @@ function dress(element, next) {
 
 const addresses = new Set(["href", "src"]);
 
+/** @type {(hash: string) => boolean} */
+let mayOpen = () => true;
+
+/** Makes plain text of each link to a page of the console that the test does not allow. @param {typeof mayOpen} test */
+export function limitLinks(test) {
+  mayOpen = test;
+}
+
 /** The value that a prop may have: a function for a handler, an address that runs nothing, no object. */
 function harmless(name, value) {
   if (value === undefined || value === null) return undefined;
   if (name.startsWith("on")) return typeof value === "function" ? value : undefined;
-  if (addresses.has(name)) return /^(#|blob:|https?:\/\/)/.test(plain(value)) ? value : undefined;
+  if (name === "href" && plain(value).startsWith("#")) return mayOpen(value) ? value : undefined;
+  if (addresses.has(name)) return /^(blob:|https?:\/\/)/.test(plain(value)) ? value : undefined;
   return typeof value === "object" ? plain(value) : value;
 }
 
