@@ -170,14 +170,13 @@ func TestConsoleUnanswered(t *testing.T) {
 	o.seesNo("took over")
 	o.counts(1)
 
-	// The node stores the reply before the takeover's label.
+	// The reply is written while the takeover has no answer, and still takes the conversation off the list.
 	o.Eval(`{ const real = fetch, held = new Promise((done) => window.release = done); window.fetch = async (url, how) =>
 		(String(how.body).includes('"waiting.handoff":"yes"') && await held, real(url, how)); 0 }`)
 	presses("Take over")
 	o.writes("It is on its way.")
-	ann.seesNo("could not be answered")
-	o.counts(0)
 	o.Eval(`release(), 0`)
+	ann.seesNo("could not be answered")
 	o.Until(`!document.querySelector("[aria-disabled=true]")`)
 	o.seesNo("needs a reply")
 	o.counts(0)

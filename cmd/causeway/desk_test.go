@@ -77,7 +77,7 @@ func TestDesk(t *testing.T) {
 		return 0;
 	})`, url(101)))
 	o.presses("Erase …")
-	o.presses("Erase for good")
+	o.Eval(`document.querySelector("#confirm[open] .danger").click()`)
 	for _, page := range []chatter{o.chatter, ann} {
 		page.sees("This conversation was erased.")
 		page.is(`document.querySelector("main").outerHTML.includes("My number")`, "false")

@@ -153,16 +153,17 @@ function drawCall({ id, name, text = "{}" }, message, result, { calls, start }) 
 
 const kinds = { message: "a message", state: "the state", open: "how it was opened", tool: "who ran a tool" };
 
-/** keep writes the chosen value; without it, there are no buttons. */
-export function drawConflict({ kind, path, shown, others }, keep) {
-  const open = keep && ["context", "message", "state"].includes(kind);
+/** choose gives the button for one of the values, or nothing if that value cannot be chosen. */
+export function drawConflict({ kind, path, shown, others }, choose) {
+  const buttons = [shown, ...others].map((one, i) => choose(one, i ? "Take this" : "Keep this")),
+    open = buttons.some(Boolean);
   const choices = [shown, ...others].map((one, i) =>
     h(
       "li",
       {},
       h("b", {}, one.deleted ? "nothing" : plain(one.value ?? "")),
       h("small", {}, ` ${one.actor || "somebody"} at ${nodeOf(one.origin)}, `, moment(one.at)),
-      open && h("button", { onclick: () => keep(one) }, i ? "Take this" : "Keep this"),
+      buttons[i],
     ),
   );
   return h(

@@ -2,7 +2,9 @@
 import { Actions, dropQuestion, reasonOf } from "./actions.js";
 import { mayOpen, parseAddress } from "./addresses.js";
 import { Client, Unavailable } from "./causeway.js";
+import { Drafts } from "./kept.js";
 import { drawRefusal, notice, wantsToken } from "./notices.js";
+import { Outbox } from "./outbox.js";
 import { fill, h, limitLinks, plural } from "./ui.js";
 import { Edge } from "./edge.js";
 import { EdgeList, Sites } from "./sites.js";
@@ -28,6 +30,10 @@ export const app = {
   get queue() {
     return `causeway-console/${encodeURIComponent(this.person)}`;
   },
+  /** @type {Drafts} */ drafts: undefined,
+  /** @type {Outbox} */ outbox: undefined,
+  /** The time by the node's clock, in ms. It lags by the way of one answer. */
+  nodeTime: () => clockOffset + performance.now(),
   list: "", // the address of the list that was open last, with its filters
   /** Reads from the node. */
   ask(path, query = {}) {
@@ -41,7 +47,9 @@ export const app = {
   look,
   count,
   draw() {
-    fill($("main"), trouble ? [drawRefusal(trouble, signIn)] : (view?.draw() ?? [h("p", {}, "Asking the node …")]));
+    const showsOutbox = trouble ? !wantsToken(trouble) : view && !view.drawsOutbox,
+      page = trouble ? drawRefusal(trouble, signIn) : (view?.draw() ?? h("p", {}, "Asking the node …"));
+    fill($("main"), [showsOutbox && app.outbox.draw(), page]);
     if (!trouble) view?.drawn?.();
     drawHeader();
   },
@@ -51,6 +59,7 @@ const allowed = (/** @type {string} */ hash) => mayOpen(app.identity, hash);
 const allowedTabs = () => Object.keys(tabs).filter((name) => allowed(`#${name}`));
 
 let view, trouble, open; // what is open, why nothing can be shown, and the address of both
+let clockOffset; // of the node's clock from performance.now()
 let tab; // the entry of the navigation that the view belongs to
 let waiting; // how many conversations wait for a person; "?" if the node did not tell
 
@@ -85,6 +94,7 @@ function become(identity) {
   const token = sessionStorage.getItem("token") ?? "",
     actor = identity?.subject ? undefined : "console"; // a token says who it is
   app.client = new Client({ nodes: [app.node], actor, token, queue: app.queue });
+  [app.drafts, app.outbox] = [new Drafts(app), new Outbox(app)];
 }
 
 /** @param {{ subject?: string }} identity */
@@ -175,6 +185,8 @@ async function look() {
       return go();
     }
     app.identity = identity;
+    clockOffset = Date.parse(identity.time) - performance.now();
+    app.drafts.dropErasedIfDue();
     await looking.look(counted);
     if (looking !== view) return;
     trouble = undefined;

@@ -2,11 +2,11 @@
 import { drawConflict, drawFork, drawMessage, fold, words } from "./bubbles.js";
 import { takenOver } from "./causeway.js";
 import { Desk } from "./desk.js";
-import { dropUnsent, isErased } from "./erased.js";
+import { isErased } from "./erased.js";
 import { fork } from "./forks.js";
 import { labelEditor } from "./labels.js";
 import { arrange, withSaid } from "./lines.js";
-import { rightsOf } from "./rights.js";
+import { settlement } from "./settle.js";
 import { disputes, h, labels, messageCount, moment, plain, plural, since, span, titleOf } from "./ui.js";
 import { drawReasons, reasonsOf } from "./waiting.js";
 
@@ -17,6 +17,7 @@ const RETRY = 5000; // ms until a file that did not come is asked for again
 const toEnd = () => scrollTo(0, document.body.scrollHeight);
 
 export class Talk {
+  drawsOutbox = true; // in the bar, which stays in view
   about; // the session; undefined until it was read
   unsent; // what is not at the core yet
   calls = []; // of tools, that are to be run or are running
@@ -34,7 +35,7 @@ export class Talk {
   #messages = [];
   #earlier; // where the messages before them are, if there are any
   #later;
-  #refused = "";
+  #disputed = new Map(); // messages that two sites have edited, by id
   #moved = true; // something has changed since the last look
   #begun = 0; // looks so far
   #shown = 0; // the look whose answers are shown
@@ -47,11 +48,12 @@ export class Talk {
     this.#path = `spaces/${encodeURIComponent(space)}/sessions/${encodeURIComponent(id)}`;
     this.title = id;
     this.start = query.get("at"); // a message that was found
-    this.#desk = new Desk(
-      this.#session,
-      (write) => this.#write(write),
-      () => app.draw(),
-    );
+    this.#desk = new Desk(app, this.#session, () => this.changed());
+  }
+
+  /** Makes the next look read the conversation again. */
+  changed() {
+    this.#moved = true;
   }
 
   close() {
@@ -64,9 +66,10 @@ export class Talk {
     this.close();
     this.#erased = true;
     this.about = this.#desk = undefined;
-    [this.#messages, this.calls, this.#refused] = [[], [], ""];
-    for (const held of [this.files, this.#texts, this.#saying]) held.clear();
-    dropUnsent(this.#app.client, this.#session, this.#app.queue);
+    [this.#messages, this.calls] = [[], []];
+    for (const held of [this.files, this.#texts, this.#saying, this.#disputed]) held.clear();
+    this.#app.drafts.drop(this.#session);
+    this.#app.client.retry(); // the node refuses the writes that wait
   }
 
   /** Follows the session. If that ends, the next look tells why, or follows again. */
@@ -124,12 +127,13 @@ export class Talk {
       this.#app.ask(`${this.#path}/status`),
       this.#app.ask(`${this.#path}/tools`),
     ]);
+    const disputed = await this.#readDisputed(about, messages);
     if (look < this.#shown) return; // a later look was answered first
     if (this.#erased) return;
     this.#shown = look;
     this.#keepFollowing(about.version);
     Object.assign(this, { about, unsent, calls: tools });
-    this.#messages = messages;
+    [this.#messages, this.#disputed] = [messages, disputed];
     for (const { id } of messages) this.#saying.delete(id);
     for (const name of this.#texts.keys()) if (!about.texts?.includes(name)) this.#texts.delete(name); // it was cleared
     await Promise.all([...this.#texts.keys()].map((name) => this.#readText(name)));
@@ -150,6 +154,13 @@ export class Talk {
     return withSaid(page);
   }
 
+  /** The role of a message decides who may settle a conflict in it, and the message may stand on an earlier page. */
+  async #readDisputed(about, messages) {
+    const ids = disputes(about).flatMap(({ kind, path }) => (kind === "message" ? [path] : []));
+    const read = (id) => this.#app.ask(`${this.#path}/messages/${encodeURIComponent(id)}`, { missing: "mark" });
+    return new Map(await Promise.all(ids.map(async (id) => [id, messages.find((one) => one.id === id) ?? (await read(id))])));
+  }
+
   async #readText(name) {
     this.#texts.set(name, (await this.#session.text(name)).text);
   }
@@ -158,7 +169,6 @@ export class Talk {
     const page = await this.#session.messages({ before: this.#earlier, limit: PAGE, explain: true, readable: true });
     this.#messages = [...withSaid(page), ...this.#messages];
     this.#earlier = page.next;
-    this.#app.draw();
   }
 
   #newest() {
@@ -166,36 +176,21 @@ export class Talk {
     this.#again().then(toEnd);
   }
 
-  /** Writes the value that people chose of several. */
-  async #keep({ kind, path }, { value, deleted }) {
-    const names = path
-      .slice(1)
-      .split("/")
-      .map((name) => name.replaceAll("~1", "/").replaceAll("~0", "~"));
-    const patch = () => names.reduceRight((inner, name) => ({ [name]: inner }), deleted ? null : value);
-    await this.#write(() => {
-      if (kind === "message") return this.#session.editMessage(path, { content: value });
-      if (kind === "state") return this.#session.move(value === "active" ? "reopened" : value);
-      return this.#session.patch(patch());
-    });
+  /** Returns the button that settles a conflict with one of its values, or nothing if the node would refuse that. */
+  #choose(conflict, choice, text, rights) {
+    const facts = { state: this.about.state, rights, say: this.#app.identity.say, message: this.#disputed.get(conflict.path) },
+      write = settlement(conflict, choice, facts);
+    const run = () => this.#queue("Settle a conflict", (options) => write(this.#session, options));
+    return write && this.#app.button(text, run, { key: `settle ${conflict.kind} ${conflict.path}` });
   }
 
-  /** Makes a write, and shows its result or why the node refused it. Tells whether the node took it. */
-  async #write(write) {
-    this.#refused = "";
-    const answer = write().then(
-      () => true,
-      (error) => {
-        this.#refused = error.message;
-        return false;
-      },
-    );
-    this.#app.draw();
-    const taken = await answer;
-    this.#app.count();
-    await this.#again();
-    this.#app.draw(); // also if the node does not answer
-    return taken;
+  #label(patch) {
+    const title = `Change the label ${Object.entries(patch).map(([name, value]) => (value === null ? name : `${name}=${value}`))}`;
+    return this.#app.act(title, () => this.#queue(title, (options) => this.#session.label(patch, options)), title);
+  }
+
+  #queue(title, write) {
+    return this.#app.outbox.send(title, write).finally(() => this.changed());
   }
 
   /** Shows a file when it has come. */
@@ -220,15 +215,10 @@ export class Talk {
     if (this.#erased) return [this.#bar(), h("p", { className: "card", role: "status" }, "This conversation was erased.")];
     if (!about) return [this.#bar(), h("p", {}, "Asking the node …")];
     this.#atEnd = innerHeight + scrollY > document.body.scrollHeight - 60;
-    const rights = rightsOf(this.#app.identity, about.space, about.id);
+    const rights = this.#app.rights(about.space, about.id);
     const viaOpenAI = this.#messages.some(({ metadata }) => metadata?.via === "openai");
     return [
-      this.#bar(
-        this.#desk.buttons(about, rights, this.#app.identity.subject ?? this.#app.client.actor),
-        this.#desk.failures(about, rights),
-        this.#desk.confirmation(),
-        this.#refused && h("p", { className: "card bad", role: "alert" }, this.#refused),
-      ),
+      this.#bar(this.#desk.buttons(about, rights), this.#desk.failures(about, rights)),
       h("div", { key: "thread", className: "thread" }, this.#thread(rights)),
       this.#desk.replyBox(about, rights, viaOpenAI),
     ];
@@ -244,6 +234,7 @@ export class Talk {
       h("a", { href, ariaLabel: "Back to the conversations" }, "← Back"),
       h("h1", { title: id }, this.about ? titleOf(this.about) : id),
       more,
+      this.#app.outbox.draw(),
     );
   }
 
@@ -252,13 +243,13 @@ export class Talk {
       { langgraph, ...context } = about.context;
     return [
       this.#head(),
-      rights.label && labelEditor(about.labels, (patch) => this.#write(() => this.#session.label(patch))),
-      disputes(about).map((conflict) => drawConflict(conflict, rights.write && ((one) => this.#keep(conflict, one)))),
-      this.#earlier && h("button", { onclick: () => this.#back() }, "Earlier messages"),
+      rights.label && labelEditor(about.labels, (patch) => this.#label(patch)),
+      disputes(about).map((conflict) => drawConflict(conflict, (choice, text) => this.#choose(conflict, choice, text, rights))),
+      this.#earlier && this.#app.button("Earlier messages", () => this.#back()),
       h("div", { role: "log", ariaLabel: "Messages", className: "talk" }, this.#lines(), this.#growing(), this.#waiting()),
       this.#later && h("button", { onclick: () => this.#newest() }, "To the newest messages"),
       about.texts?.map((name) =>
-        fold(`text ${name}`, this.#texts.get(name) ?? "", () => this.#readText(name).then(() => this.#app.draw())),
+        fold(`text ${name}`, this.#texts.get(name) ?? "", () => this.#app.act(`text ${name}`, () => this.#readText(name), `Read the text ${name}`)),
       ),
       Object.keys(context).length > 0 && fold("context", plain(context)),
       langgraph !== undefined && fold("checkpoints of LangGraph", plain(langgraph)),
@@ -311,13 +302,10 @@ export class Talk {
 
   /** Replies that no node has acknowledged yet. */
   #waiting() {
-    const { id, space } = this.#session;
-    return this.#app.client.waiting
-      .filter((write) => write.type === "append" && write.space === space && write.session === id)
-      .filter(({ body }) => !this.#messages.some((message) => message.id === body.id))
-      .map(({ body }) =>
-        h("article", { key: body.id, className: "says waiting" }, h("small", {}, "you · not sent yet"), words(body.content, false)),
-      );
+    return this.#app.outbox
+      .waiting(this.#session)
+      .filter(({ type, body }) => type === "reply" && !this.#messages.some(({ id }) => id === body.writes[0].body.id))
+      .map(({ key, text }) => h("article", { key, className: "says waiting" }, h("small", {}, "you · not sent yet"), words(text, false)));
   }
 
   #growing() {
