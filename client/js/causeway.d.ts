@@ -14,6 +14,7 @@ export interface ClientOptions {
   /**
    * Shows the nodes who asks, where they want to know: a token, or what gives one. It is called for each attempt; a write
    * whose token has expired waits for the next. Nodes of another cluster than the token's get neither token nor writes.
+   * The token of an identity provider names no cluster, so each of the nodes gets it.
    */
   token?: string | (() => string | Promise<string>);
   /**

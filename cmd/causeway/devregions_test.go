@@ -3,12 +3,14 @@ package main
 import (
 	"encoding/json"
 	"fmt"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/testing/browsertest"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/testing/need"
 )
 
 // devPorts is the base port of a running causeway dev.
@@ -102,4 +104,45 @@ func TestRegionsInPages(t *testing.T) {
 	o.sees("linked", "All 2 edges are attached.", "in region us")
 	o.seesNo("Region us is away.")
 	o.looksRight("healed")
+}
+
+// TestDeskAcrossRegions: staff in one region serve a customer of the other region, also while the regions are apart.
+//
+//test:norace tests pages, with the same nodes as other tests
+func TestDeskAcrossRegions(t *testing.T) {
+	t.Parallel()
+	need.Full(t)
+	browsertest.Path(t)
+	at, data := devPorts(freeBase(t)), t.TempDir()
+	defer dev(t, int(at), data, "--regions", "2", "--log", "error")()
+	at.prints(t, 101, "attached to eu-1", "status")
+	at.prints(t, 1, `\nus .* now\n`, "status")
+	ok(t, "cluster", "place", "clinic", "eu", "--pin", "--data", filepath.Join(data, "eu-1"))
+	say(t, "POST", at.url(1)+"/v1/spaces/clinic/sessions", "Ann", `{"id": "visit"}`)
+	photo := e2etest.Attach(t, at.url(101), "hello", grayPhoto(t))
+	hello := at.url(101) + e2etest.Sessions + "/hello"
+	say(t, "POST", hello+"/messages", "Ann", fmt.Sprintf(`{"role": "user", "content": [{"type": "file", "file": {"file_id": %q, "media_type": "image/png"}}]}`, photo))
+	e2etest.Converge(t, "default", at.url(101), at.url(2))
+
+	o := openConsole(t, at.url(2)+"/console/#session/clinic/visit")
+	o.sees("is not served in region us", at.url(1))
+	o.Eval(`location.hash = "session/default/hello"`)
+	o.Until(`document.querySelector("main img")?.naturalWidth === 1200`)
+
+	say(t, "PUT", at.url(0)+"/links/eu-us", "", `{"up":false}`)
+	o.presses("Take over")
+	o.sees("console took over")
+	o.writes("I will send a new kettle.")
+	o.sees("console (human)")
+	say(t, "POST", hello+"/messages", "agent", `{"role": "assistant", "content": "Anything else?"}`)
+	say(t, "PUT", at.url(0)+"/links/eu-us", "", `{"up":true}`)
+	o.sees("Anything else?", "without knowing that a person had taken over")
+
+	o.Go(at.url(1) + "/console/#session/default/hello")
+	o.sees("I will send a new kettle.", "console took over")
+	o.presses("Hand back")
+	o.seesNo("console took over")
+	o.Go(at.url(2) + "/console/#session/default/hello")
+	o.sees("I will send a new kettle.")
+	o.seesNo("console took over")
 }

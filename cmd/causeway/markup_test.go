@@ -29,7 +29,8 @@ var hostileMessages = []string{
 	`{"role": "user", "name": TEXT, "content": VALUE, "metadata": {"x": VALUE}}`,
 	`{"role": "user", "content": [VALUE, {"type": VALUE, "text": VALUE}, {"file": VALUE}, {"file": {"file_id": VALUE}},
 		{"file": {"file_id": "none", "filename": VALUE, "media_type": VALUE}}, {"file": {"file_id": FILE, "filename": VALUE, "media_type": VALUE}},
-		{"file": {"file_id": FILE, "filename": VALUE, "media_type": "image/png"}}]}`,
+		{"file": {"file_id": FILE, "filename": VALUE, "media_type": "image/png"}},
+		{"file": {"file_id": PHOTO, "filename": VALUE, "media_type": "image/png"}}]}`,
 	`{"role": "user", "content": "calls", "tool_calls": VALUE}`,
 	`{"role": "assistant", "tool_calls": [VALUE, {"id": VALUE, "name": VALUE, "arguments": VALUE}, {"function": VALUE},
 		{"function": {"name": VALUE, "arguments": VALUE}}]}`,
@@ -61,9 +62,10 @@ func TestHostileJSONStaysText(t *testing.T) {
 		fmt.Sprintf(`{"id": "hello", "labels": {"a": %s, "tag": %s}}`, hostileTexts[0], hostileTexts[1]))
 	var file struct{ ID string }
 	e2etest.Call(t, "POST", hello+"/files", "<aside id=foreign>", http.StatusCreated, &file)
+	photo := e2etest.Attach(t, node, "hello", grayPhoto(t))
 	for i, value := range hostileValues {
 		with := strings.NewReplacer("VALUE", value, "TEXT", hostileTexts[i%len(hostileTexts)],
-			"FILE", strconv.Quote(file.ID), "CALL", fmt.Sprintf(`"call-%d"`, i))
+			"FILE", strconv.Quote(file.ID), "PHOTO", strconv.Quote(photo), "CALL", fmt.Sprintf(`"call-%d"`, i))
 		for _, message := range hostileMessages {
 			say(t, "POST", hello+"/messages", actor, with.Replace(message))
 		}
@@ -87,7 +89,7 @@ func TestHostileJSONStaysText(t *testing.T) {
 	} {
 		page.Go(url)
 		page.sees("the last words", `"tag": "aside"`, `"toString": 1`)
-		page.Until(`document.querySelector("main a[download]") && document.querySelector("main img")`)
+		page.Until(`document.querySelector("main a[download], main .file button") && document.querySelector("main img")`)
 		e2etest.Await(t, name+" shows the signals", func() bool { // signals reach only a page that already follows
 			for i, value := range hostileValues {
 				say(t, "POST", hello+"/signals", actor, fmt.Sprintf(`{"kind": "typing", "from": "<aside id=foreign>%d", "data": %s, "ttl": "5m"}`, i, value))

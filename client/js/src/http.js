@@ -33,17 +33,19 @@ export class Http {
   }
 
   /**
-   * Returns the token. A node of another cluster than the token's gets neither the token nor a write.
+   * Returns the token. A node of another cluster than the token's gets neither the token nor a write. The token of an
+   * identity provider has an issuer and names no cluster, so each node gets that token.
    * @param {string} node
    * @param {AbortSignal} signal
    */
   async tokenFor(node, signal) {
     const token = await this.#readToken(signal);
     if (!token) return "";
-    const clusters = clustersOf(token);
-    if (!clusters.includes(this.#clusters.get(node))) {
+    const { iss, aud } = claimsOf(token), clusters = [aud ?? []].flat();
+    const fits = (cluster) => (iss ? Boolean(cluster) : clusters.includes(cluster));
+    if (!fits(this.#clusters.get(node))) {
       const cluster = await identify(node, signal);
-      if (!clusters.includes(cluster)) {
+      if (!fits(cluster)) {
         const why = clusters.length ? `${node} does not belong to ${clusters}` : "what was given is no token";
         throw Object.assign(new Error(why), { code: "token_invalid" });
       }
@@ -155,12 +157,12 @@ function checked(headers) {
   throw new Problem({ status: 400, code: "bad_header", title: "request header is not valid", detail: bad });
 }
 
-/** For which clusters a token is; none if it cannot be read. */
-function clustersOf(token) {
+/** Returns what a token says, unchecked; nothing if it cannot be read. */
+function claimsOf(token) {
   try {
-    return [JSON.parse(atob(token.split(".")[1].replace(/-/g, "+").replace(/_/g, "/"))).aud ?? []].flat();
+    return JSON.parse(atob(token.split(".")[1].replace(/-/g, "+").replace(/_/g, "/"))) ?? {};
   } catch {
-    return [];
+    return {};
   }
 }
 

@@ -126,6 +126,17 @@ const tests = {
     own.close();
   },
 
+  async "the token of an identity provider is sent, whatever its audience"() {
+    for (const aud of ["causeway", ["web", "phone"], undefined]) {
+      const token = `e30.${Buffer.from(JSON.stringify({ iss: "https://login.example", aud })).toString("base64url")}.c2ln`;
+      const own = await nodeOf("acme", token), client = new Client({ nodes: [own.url], token });
+      for (const content of ["one", "two"]) await client.session("s").append({ role: "user", content });
+      assert.deepEqual(own.asked.map(({ pass }) => pass), [undefined, "Bearer " + token, "Bearer " + token]);
+      client.close();
+      own.close();
+    }
+  },
+
   async "what cannot be read as a token is shown to nobody"() {
     for (const token of ["hello", "a.b.c", tokenOf(undefined)]) {
       const own = await nodeOf("acme", token), client = new Client({ nodes: [own.url], token });

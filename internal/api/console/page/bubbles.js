@@ -114,7 +114,7 @@ function drawPiece(piece, message, results, talk) {
     case "result":
       return [name && h("small", {}, ` · ⚙ ${name}`), words(text, false)];
     case "file":
-      return drawFile(piece, message, talk);
+      return talk.attachments.draw(piece, message.missing_files);
     case "call":
       return drawCall(piece, message.id, results.get(piece), talk);
     case "state":
@@ -127,16 +127,6 @@ function drawPiece(piece, message, results, talk) {
 /** An agent's text is Markdown. What a person has typed stays as it is. */
 export const words = (text, byAgent) =>
   byAgent ? h("div", { className: "words markdown", markdown: text }) : h("p", { className: "words" }, plain(text));
-
-function drawFile({ id, name = "file", media_type: media, text: url }, { missing_files: missing }, talk) {
-  if (!id?.startsWith("sha256-")) return h("p", { className: "soft" }, [name, media, url].filter(Boolean).join(" · "));
-  if (missing?.includes(id)) return h("p", { className: "soft" }, `${name}: has not come to this node yet`);
-  if (!talk.files.has(id)) talk.fetch(id);
-  const address = talk.files.get(id);
-  if (!address) return h("p", { className: "soft" }, `${name} …`);
-  if (media?.startsWith("image/")) return h("img", { src: address, alt: name });
-  return h("p", {}, h("a", { href: address, download: name }, name));
-}
 
 function drawCall({ id, name, text = "{}" }, message, result, { calls, start }) {
   const open = calls.find((one) => one.id === id && one.message === message);

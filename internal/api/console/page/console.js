@@ -205,6 +205,7 @@ async function look() {
 function explainFailedLook(error) {
   if (/_away$/.test(error.cause?.code)) return `This cannot be shown now: ${error.cause.title}.`;
   if (error.cause?.status === 429) return "The node is busy. What stands here is from before.";
+  if (error.cause?.code === "unavailable") return `This cannot be shown now: ${reasonOf(error.cause)}`;
   if (error instanceof Unavailable) return `${app.identity.node ?? "The node"} does not answer. What stands here is from before.`;
   if (!error.status) reportError(error); // not an answer of the node, so a fault of the page
   return `This cannot be shown now: ${reasonOf(error)}`;

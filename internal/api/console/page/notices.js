@@ -27,6 +27,7 @@ export function drawRefusal(problem, signIn) {
     "form",
     { className: "card signin", onsubmit },
     h("h1", {}, tokenRefusals[problem.code]),
+    problem.code === "token_invalid" && h("p", { className: "soft" }, problem.message),
     h("p", {}, "Paste a token. An administrator makes one: ", h("code", {}, "causeway token create NAME --scope 'read:*,status'")),
     h("label", {}, "Token ", h("input", { name: "token", type: "password", autocomplete: "off", required: true })),
     " ",

@@ -15,10 +15,11 @@ function matches(pattern, name) {
 
 /**
  * The rules are those of "Rights" in docs/reference/http.md.
- * @param {{ scope?: string, say?: string[] }} identity the answer of /v1/identity; it has no scope where no token is needed
+ * @param {{ subject?: string, scope?: string, say?: string[] }} identity the answer of /v1/identity. It has no subject where no token is
+ *   needed, and no scope for a token that allows nothing.
  * @param {string} space without one, the rights are those that the token has in any space
  */
-export function rightsOf({ scope = "admin", say }, space = "", session = "") {
+export function rightsOf({ subject, scope = subject ? "" : "admin", say }, space = "", session = "") {
   const words = scope.split(" "),
     admin = words.includes("admin");
   const grants = words

@@ -1,4 +1,5 @@
 // One conversation as people read it, live. What was written at sites that were apart stands side by side.
+import { Attachments } from "./attachments.js";
 import { drawConflict, drawFork, drawMessage, fold, words } from "./bubbles.js";
 import { takenOver } from "./causeway.js";
 import { Desk } from "./desk.js";
@@ -12,7 +13,6 @@ import { drawReasons, reasonsOf } from "./waiting.js";
 
 const PAGE = 60; // messages that are fetched at a time
 const MOST = 500; // that are fetched again after a change
-const RETRY = 5000; // ms until a file that did not come is asked for again
 
 const toEnd = () => scrollTo(0, document.body.scrollHeight);
 
@@ -21,7 +21,7 @@ export class Talk {
   about; // the session; undefined until it was read
   unsent; // what is not at the core yet
   calls = []; // of tools, that are to be run or are running
-  files = new Map(); // addresses of those that were fetched, by id
+  attachments;
   why = new Set(); // messages of which people want to know why they stand there
   #app;
   #session;
@@ -47,6 +47,7 @@ export class Talk {
     this.#session = app.client.session(id, { space });
     this.#path = `spaces/${encodeURIComponent(space)}/sessions/${encodeURIComponent(id)}`;
     this.title = id;
+    this.attachments = new Attachments(app, this.#session);
     this.start = query.get("at"); // a message that was found
     this.#desk = new Desk(app, this.#session, () => this.changed());
   }
@@ -58,7 +59,7 @@ export class Talk {
 
   close() {
     this.#stop.abort();
-    for (const address of this.files.values()) URL.revokeObjectURL(address);
+    this.attachments.close();
   }
 
   /** Drops all that the page has of the conversation. */
@@ -67,7 +68,7 @@ export class Talk {
     this.#erased = true;
     this.about = this.#desk = undefined;
     [this.#messages, this.calls] = [[], []];
-    for (const held of [this.files, this.#texts, this.#saying, this.#disputed]) held.clear();
+    for (const held of [this.#texts, this.#saying, this.#disputed]) held.clear();
     this.#app.drafts.drop(this.#session);
     this.#app.client.retry(); // the node refuses the writes that wait
   }
@@ -191,18 +192,6 @@ export class Talk {
 
   #queue(title, write) {
     return this.#app.outbox.send(title, write).finally(() => this.changed());
-  }
-
-  /** Shows a file when it has come. */
-  fetch(id) {
-    this.files.set(id, "");
-    this.#session
-      .file(id)
-      .then(
-        (blob) => this.files.set(id, URL.createObjectURL(blob)),
-        () => setTimeout(() => this.files.delete(id), RETRY), // at once, each drawing would ask again
-      )
-      .then(() => this.#app.draw());
   }
 
   explain(id) {
