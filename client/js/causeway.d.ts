@@ -397,8 +397,9 @@ export class Client extends EventTarget {
    * The id names the request in its report; sessions counts those that the node had. other_spaces still have the label there. */
   eraseLabel(label: string, options?: WriteOptions & { space?: string; key?: string }):
     Promise<{ id: string; space: string; sessions: number; shared_sessions?: number; other_spaces?: string[]; durability: "local" | "core" | "remote" }>;
-  /** eraseLabel in all spaces and regions. Ask a core node: an edge covers only its own spaces, and says so in not_covered. */
-  eraseLabelEverywhere(label: string, options?: WriteOptions & { key?: string }):
+  /** eraseLabel in all spaces and regions. Ask a core node: an edge covers only its own spaces, and says so in not_covered.
+   * With permitted, a token for some spaces erases in those. */
+  eraseLabelEverywhere(label: string, options?: WriteOptions & { key?: string; permitted?: boolean }):
     Promise<{ id: string; spaces: Awaited<ReturnType<Client["eraseLabel"]>>[]; not_covered: string[] }>;
   /** The sessions that wait for a person, oldest first, in all spaces that the token may read. count includes those beyond the limit. */
   waitingSessions(options?: CallOptions & { limit?: number }): Promise<{ waiting: WaitingSession[]; count: number; incomplete?: boolean }>;

@@ -2033,8 +2033,8 @@ var Client = class extends EventTarget {
   eraseLabel(label, { space = this.space, ...options } = {}) {
     return this.#eraseLabel(`/v1/spaces/${encodeURIComponent(space)}/erasures`, label, space, options);
   }
-  eraseLabelEverywhere(label, options = {}) {
-    return this.#eraseLabel("/v1/erasures", label, void 0, options);
+  eraseLabelEverywhere(label, { permitted = false, ...options } = {}) {
+    return this.#eraseLabel(`/v1/erasures${permitted ? "?permitted=true" : ""}`, label, void 0, options);
   }
   async #eraseLabel(path, label, space, options) {
     const before = this.#queue.now();

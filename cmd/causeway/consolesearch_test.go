@@ -122,7 +122,6 @@ func TestConsoleSearchesAllSpaces(t *testing.T) {
 	o.finds("kettle?")
 	o.lists(both)
 	o.is(`document.querySelector("[name=space]").selectedOptions[0].text`, "all spaces")
-	o.seesNo("Erase by label") // which covers one space
 	o.finds("O'Brien, south")
 	o.lists("south/chat")
 	o.finds("app=till")

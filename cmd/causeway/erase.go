@@ -128,7 +128,7 @@ func (e *erasing) count(ctx context.Context, out io.Writer, space string, what u
 	if p.Copies > 0 {
 		fmt.Fprintf(out, ", at %s", plural(p.Copies, "node"))
 	}
-	fmt.Fprint(out, onlyTurns(p.Shared))
+	fmt.Fprint(out, service.OnlyTurns(p.Shared))
 	if p.Waits != "" {
 		fmt.Fprintf(out, ". The count may be wrong: %s", plain(p.Waits))
 	}
@@ -156,7 +156,7 @@ func (e *erasing) countEverywhere(ctx context.Context, out io.Writer) (uncounted
 	var count service.LabelReport
 	err := e.ask(ctx, "/v1/erasures?dry_run=true", &count)
 	if notForAllSpaces(err) {
-		return []string{beyondToken}, e.eachSpace(ctx, func(space string) error {
+		return []string{service.BeyondToken}, e.eachSpace(ctx, func(space string) error {
 			_, err := e.count(ctx, out, space, url.Values{"label": {e.what.Label}})
 			return err
 		})
@@ -171,19 +171,9 @@ func (e *erasing) countEverywhere(ctx context.Context, out io.Writer) (uncounted
 	if len(count.NotCovered) == 0 {
 		e.seen(count.Left)
 	}
-	_, err = fmt.Fprintf(out, "this erases %s for good, in all spaces%s\n", plural(count.Left, "session"), onlyTurns(count.LeftShared))
+	count.DescribeCount()
+	_, err = fmt.Fprintln(out, count.Summary)
 	return uncounted, err
-}
-
-// beyondToken is what --all-spaces does not reach with a token for some spaces.
-const beyondToken = "other regions, later spaces, and spaces that the token may not read. They need a token with erase:*"
-
-// onlyTurns follows a count of erased sessions, and says how many of them other askers keep.
-func onlyTurns(shared int) string {
-	if shared == 0 {
-		return ""
-	}
-	return fmt.Sprintf("; in %s only the person's turns", plural(shared, "shared session"))
 }
 
 // notForAllSpaces reports whether the token is for some spaces only.
@@ -244,11 +234,11 @@ func (e *erasing) show(done *service.ErasedInSpace) error {
 	}
 	if done.Waits != "" {
 		_, err := fmt.Fprintf(e.std.out, "%s: request %s, sessions to erase: %d (%s)%s. They are erased later, because %s\n",
-			done.Space, done.ID, done.Sessions, how, onlyTurns(int(done.Shared)), plain(done.Waits))
+			done.Space, done.ID, done.Sessions, how, service.OnlyTurns(int(done.Shared)), plain(done.Waits))
 		return err
 	}
 	_, err := fmt.Fprintf(e.std.out, "%s: request %s, sessions erased: %d (%s)%s\n", done.Space, done.ID, done.Sessions, how,
-		onlyTurns(int(done.Shared)))
+		service.OnlyTurns(int(done.Shared)))
 	return err
 }
 
@@ -257,7 +247,7 @@ func (e *erasing) everywhere(ctx context.Context) error {
 	err := e.ask(ctx, "/v1/erasures", &done)
 	if notForAllSpaces(err) && e.what.Most == nil {
 		err = e.eachSpace(ctx, func(space string) error { return e.inSpace(ctx, space) })
-		return errors.Join(err, e.failIfUncovered([]string{beyondToken}))
+		return errors.Join(err, e.failIfUncovered([]string{service.BeyondToken}))
 	}
 	for i := 0; i < len(done.Spaces) && err == nil; i++ {
 		err = e.show(&done.Spaces[i])

@@ -7,12 +7,10 @@ import (
 	"net/http"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/testing/browsertest"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 )
 
@@ -95,38 +93,6 @@ func TestExportOfAPerson(t *testing.T) {
 	}
 	ok(t, "import", "--node", n.url, "--reopen", file)
 	n.get(anns+"/messages").is(200, "Said by anns")
-}
-
-func TestConsoleLabelsAndErases(t *testing.T) {
-	t.Parallel()
-	browsertest.Path(t)
-	node := e2etest.NewCluster(t, 1).Sites[0].URL
-	say(t, http.MethodPost, node+e2etest.Sessions, "", `{"id": "hello", "labels": {"guest": "7"}}`)
-	say(t, http.MethodPost, node+e2etest.Sessions, "", `{"id": "other"}`)
-	say(t, http.MethodPost, node+"/v1/spaces/shop/sessions", "", `{"id": "visit", "labels": {"user": "ann"}}`)
-	o := openConsole(t, node+"/console/#session/default/hello")
-	enter := func(form string) {
-		o.sees(form)
-		o.Eval(`document.querySelector(".labelling summary").click(), document.querySelector(".labelling input").focus()`)
-		o.Type("user=ann")
-		o.Enter()
-	}
-	enter("Change labels")
-	o.sees("user ann")
-	o.looksRight("labels")
-	o.presses("Remove guest")
-	o.seesNo("guest 7")
-
-	o.Eval(`location.hash = "sessions"`)
-	enter("Erase by label")
-	o.sees("Erase 1 conversation with user=ann", "This cannot be undone.", "hello", "The label stays in other spaces: shop.")
-	o.looksRight("erase")
-	o.presses("Erase for good")
-	o.sees("Erased 1 conversation.")
-	o.seesNo("hello")
-	if left := e2etest.SessionIDs(t, node); !slices.Equal(left, []string{"other"}) {
-		t.Errorf("%v are left", left)
-	}
 }
 
 // The commands tell a session that other askers keep from one that is gone.

@@ -115,9 +115,15 @@ func reportLabel(ctx context.Context, api *client.Client, query url.Values, asJS
 	if q := r.Request; q != nil {
 		fmt.Fprintf(out, "Request %s for all spaces, label %s, by %s at %s\n", q.ID, plain(q.LabelKey), orDash(plain(q.Actor)), timeOrNothing(q.At))
 	}
-	fmt.Fprintf(out, "%s erased in %s%s; %d with the label now; %s still to be gone through\nFinished: %s, as of %s\n\n",
-		plural(r.Sessions, "session"), plural(r.Spaces, "space"), onlyTurns(r.Shared), r.Left, plural(r.Open, "space"),
-		yesOrNo(r.Finished), timeOrNothing(r.Checked))
+	r.Describe()
+	fmt.Fprintf(out, "%s\n%s, as of %s\n", r.Summary, r.Verdict, timeOrNothing(r.Checked))
+	for _, reason := range r.Reasons {
+		fmt.Fprintln(out, reason)
+	}
+	for _, count := range r.NodeStates {
+		fmt.Fprintf(out, "%d %s: %s\n", count.Nodes, count.State, count.Meaning)
+	}
+	fmt.Fprintln(out)
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	printNodes(w, r.Regions, r.Nodes)
 	fmt.Fprintln(w)
@@ -125,7 +131,7 @@ func reportLabel(ctx context.Context, api *client.Client, query url.Values, asJS
 }
 
 func unfinishedLabel(r *service.LabelReport) error {
-	if r.Spaces == 0 && r.Request == nil {
+	if !r.IsAsked() {
 		return errors.New("the node knows of no erasure of this label")
 	}
 	return unfinishedErasures([]service.ErasureReport{{Finished: r.Finished, OnlyHere: r.OnlyHere}})
@@ -174,7 +180,7 @@ func printErasures(out io.Writer, reports []service.ErasureReport, nodes bool) e
 			by += " (token of " + r.Subject + ")"
 		}
 		if r.Session == "" {
-			what = "label " + r.LabelKey + ", " + plural(r.Sessions, "session") + onlyTurns(r.Shared)
+			what = "label " + r.LabelKey + ", " + plural(r.Sessions, "session") + service.OnlyTurns(r.Shared)
 		} else if r.Shared > 0 {
 			what = "one asker's turns in " + what
 		}

@@ -14,6 +14,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/causeway-sync/causeway/clocksync"
+	"github.com/causeway-sync/causeway/internal/auth/token"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
@@ -30,15 +31,21 @@ const spacesAtOnce = 128
 // EraseEverywhere implements [service.Eraser]. A core node stores the request first, so that its sweep goes on after a crash or
 // when the client has left. Then the node writes the request into each space, beginning with those that have the label. It goes on
 // after a space that fails, and returns the errors of all.
-func (n *Node) EraseEverywhere(ctx context.Context, cmd session.Command, level service.Durability) (done service.ErasedEverywhere, err error) {
+func (n *Node) EraseEverywhere(ctx context.Context, cmd session.Command, level service.Durability,
+	extent service.Extent,
+) (done service.ErasedEverywhere, err error) {
 	do := cmd.Do.(session.EraseLabel)
 	spaces, err := n.Spaces(ctx)
 	if err = cmp.Or(n.member(), err); err != nil {
 		return done, err
 	}
+	spaces = slices.DeleteFunc(slices.Clone(spaces), func(space string) bool { return !extent.Has(space) })
+	if len(spaces) == 0 && !extent.IsAll() {
+		return done, fmt.Errorf("this node has no space in which the token may erase by label: %w", token.ErrMore)
+	}
 	n.awaitWhole(ctx, "")
 	q := n.everywhere(&cmd, do.Label)
-	if err := n.checkBound(ctx, q.Label, do.AtMost); err != nil {
+	if err := n.checkBound(ctx, q.Label, extent, do.AtMost); err != nil {
 		return done, err
 	}
 	done = service.ErasedEverywhere{ID: q.ID, Spaces: []service.ErasedInSpace{}, NotCovered: []string{}}
@@ -59,14 +66,19 @@ func (n *Node) EraseEverywhere(ctx context.Context, cmd session.Command, level s
 		}
 	}
 	core, atCore := n.role.(CoreRole)
-	if atCore {
+	announces := atCore && extent.IsAll()
+	if announces {
 		err = core.Announce(ctx, q)
-	} else if !n.role.Alone() {
+	}
+	if !atCore && !n.role.Alone() {
 		done.NotCovered = append(done.NotCovered, service.NotAtAnEdge)
+	}
+	if !extent.IsAll() {
+		done.NotCovered = append(done.NotCovered, service.BeyondToken)
 	}
 	// The sweep begins after a pause of seconds. It would not erase at once, so the spaces with the label go first.
 	err = errors.Join(err, n.eraseIn(ctx, append(labelled, others...), &q, do.Label, level, &done))
-	if atCore && err == nil {
+	if announces && err == nil {
 		err = core.Written(ctx, q)
 	}
 	slices.SortFunc(done.Spaces, func(a, b service.ErasedInSpace) int { return cmp.Compare(a.Space, b.Space) })
@@ -105,14 +117,14 @@ func (n *Node) everywhere(cmd *session.Command, label string) erase.Everywhere {
 		At: clocksync.Stamp{Wall: now.Wall, Trust: now.Vouched()}, Actor: cmd.Actor, Subject: cmd.Subject}
 }
 
-func (n *Node) checkBound(ctx context.Context, label session.Digest, most *uint64) error {
+func (n *Node) checkBound(ctx context.Context, label session.Digest, extent service.Extent, most *uint64) error {
 	if most == nil {
 		return nil
 	}
 	if err := n.mayCount(""); err != nil {
 		return err
 	}
-	count, err := n.ReportLabel(ctx, service.TallyAsk{Label: label, Count: true})
+	count, err := n.ReportLabel(ctx, service.TallyAsk{Label: label, Count: true, Extent: extent})
 	switch {
 	case err != nil:
 		return err
@@ -158,9 +170,7 @@ func (n *Node) WroteEverywhere(label session.Digest) (bool, error) {
 			return false, err
 		}
 		for _, space := range n.served(spaces) {
-			requests, err := session.InForceAt(r, space, label)
-			unsent := func(q session.InForce) bool { return n.own(q.Dot.Origin) && !n.CoreHolds(space, q.Dot) }
-			if err != nil || slices.ContainsFunc(requests, unsent) {
+			if unsent, err := n.hasUnsentRequest(r, space, label); err != nil || unsent {
 				return false, err
 			}
 		}

@@ -20,29 +20,36 @@ import (
 // ReportLabel implements [service.Eraser].
 func (n *Node) ReportLabel(ctx context.Context, ask service.TallyAsk) (service.LabelReport, error) {
 	var others []service.LabelReport
-	if core, ok := n.role.(CoreRole); ok {
+	if core, ok := n.role.(CoreRole); ok && ask.Extent.IsAll() {
 		others = core.Tallies(ctx, ask) // first, because it says whether this region has the request in all spaces
 	}
-	report, err := n.Tally(ctx, ask, func(string) bool { return true })
+	report, err := n.Tally(ctx, ask, ask.Extent.Has)
 	if err != nil {
 		return report, err
 	}
 	for i := range others {
 		addTally(&report, &others[i])
 	}
-	switch report.OnlyHere = isLinkedEdge(n.role); {
-	case ask.Count:
+	report.OnlyHere, report.OnlyPermitted = isLinkedEdge(n.role), !ask.Extent.IsAll()
+	if ask.Count {
+		report.DescribeCount()
 		return report, nil
+	}
+	if report.OnlyPermitted {
+		report.NotCovered = append(report.NotCovered, service.BeyondToken)
+	}
+	switch {
 	case report.OnlyHere:
 		report.Finished, report.NotCovered = false, append(report.NotCovered, service.NotAtAnEdge)
-	case report.Request == nil && !n.role.Alone():
+	case report.Request == nil && !report.OnlyPermitted && !n.role.Alone():
 		report.NotCovered = append(report.NotCovered, "spaces whose first data arrives later, because nobody has asked for all spaces")
 	}
-	report.Finished = report.Finished && (report.Spaces > 0 || report.Request != nil)
+	report.Finished = report.Finished && report.IsAsked()
 	if slices.ContainsFunc(report.Nodes, func(n service.ErasureNode) bool { return n.State == erasure.Revoked }) {
 		report.NotCovered = append(report.NotCovered, "the disks of revoked devices")
 	}
 	report.NotCovered = append(report.NotCovered, "backups, exports, old data directories, and what change feeds have passed on")
+	report.Describe()
 	return report, nil
 }
 
@@ -61,7 +68,7 @@ func (n *Node) Tally(ctx context.Context, ask service.TallyAsk, counts func(spac
 			return err
 		}
 		q, err := erase.EverywhereFor(r, ask.Label)
-		if q != nil {
+		if q != nil && ask.Extent.IsAll() {
 			sum.Request = &service.ClusterRequest{ID: q.ID, LabelKey: q.Key, Actor: q.Actor, Subject: q.Subject, At: q.At.Time().UTC()}
 		}
 		return err
@@ -81,6 +88,9 @@ func (n *Node) Tally(ctx context.Context, ask service.TallyAsk, counts func(spac
 		var latest erasure.Ref
 		err := n.read(ctx, func(r session.Reader) (err error) {
 			one, latest, err = tallySpace(r, space, ask, sum.Request != nil)
+			if err == nil && latest.ID != "" && !sum.Unsent && isLinkedEdge(n.role) {
+				sum.Unsent, err = n.hasUnsentRequest(r, space, ask.Label)
+			}
 			return err
 		})
 		if err != nil {
@@ -93,6 +103,12 @@ func (n *Node) Tally(ctx context.Context, ask service.TallyAsk, counts func(spac
 		}
 	}
 	return sum, n.survey(ctx, &sum, ask.Label, requests)
+}
+
+// hasUnsentRequest reports whether this node has written a request for a label into a space, which the core does not hold yet.
+func (n *Node) hasUnsentRequest(r session.Reader, space string, label session.Digest) (bool, error) {
+	requests, err := session.InForceAt(r, space, label)
+	return slices.ContainsFunc(requests, func(q session.InForce) bool { return n.own(q.Dot.Origin) && !n.CoreHolds(space, q.Dot) }), err
 }
 
 // readsStreams has a core node read what its streams hold now, and reports whether that has worked. An edge has no streams.

@@ -1,6 +1,7 @@
 package service
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -13,9 +14,11 @@ type Eraser interface {
 	// PreviewErasure says what the erasure of the query's session or label would remove.
 	PreviewErasure(context.Context, ErasureQuery) (ErasurePreview, error)
 	// EraseEverywhere carries out a command with a [session.EraseLabel] in all spaces of the cluster.
-	EraseEverywhere(context.Context, session.Command, Durability) (ErasedEverywhere, error)
+	EraseEverywhere(context.Context, session.Command, Durability, Extent) (ErasedEverywhere, error)
 	// ReportLabel reports on a label in all spaces of the cluster.
 	ReportLabel(context.Context, TallyAsk) (LabelReport, error)
+	// ListErasedLabels lists the labels that were last to be erased, at most limit.
+	ListErasedLabels(_ context.Context, _ Extent, limit int) (ErasedLabels, error)
 	// FindLabel lists the spaces that have a label.
 	FindLabel(context.Context, LabelQuery) (LabelSpaces, error)
 	// ListExport lists the sessions that an export has. By a label, these are the sessions that an erasure would reach.
@@ -78,10 +81,38 @@ type ErasedInSpace struct {
 	Waits      string     `json:"waits,omitempty"`
 }
 
+// Extent says which spaces a call about all spaces covers.
+type Extent struct {
+	Permitted bool                    // a client that may not erase in all spaces is content with those in which it may
+	only      func(space string) bool // nil: all spaces; [EraserGuard] sets it
+}
+
+// IsAll reports whether the call covers all spaces and regions.
+func (e Extent) IsAll() bool { return e.only == nil }
+
+// Has reports whether the call covers a space.
+func (e Extent) Has(space string) bool { return e.IsAll() || e.only(space) }
+
+// ErasedLabels lists the labels that were to be erased, the latest first.
+type ErasedLabels struct {
+	Labels []ErasedLabel `json:"labels"`
+	More   bool          `json:"more,omitempty" doc:"there are more labels than limit"`
+}
+
+// ErasedLabel is the latest request for a label. No node keeps the label's value.
+type ErasedLabel struct {
+	LabelKey  string    `json:"label_key"`
+	LabelHash string    `json:"label_hash" doc:"names the label in GET /v1/erasures"`
+	Actor     string    `json:"actor,omitempty"`
+	At        time.Time `json:"at"`
+}
+
 // TallyAsk asks about a label in all spaces.
 type TallyAsk struct {
 	Label session.Digest `json:"label"`
 	Count bool           `json:"count,omitempty"` // only [LabelReport.Left] and [LabelReport.LeftShared] are wanted
+
+	Extent Extent `json:"-"` // other regions are asked only about all spaces
 }
 
 // LabelReport says how far the erasure of a label is in the whole cluster. It names no space, so it may cross regions.
@@ -101,6 +132,13 @@ type LabelReport struct {
 	Regions    []ErasureRegion `json:"regions"`
 	Nodes      []ErasureNode   `json:"nodes" doc:"each with its least advanced state in any space"`
 	NotCovered []string        `json:"not_covered" doc:"what this report cannot speak for"`
+
+	OnlyPermitted bool        `json:"only_permitted,omitempty" doc:"all of this is only about the spaces in which the token may erase"`
+	Unsent        bool        `json:"unsent,omitempty" doc:"this edge has a request that the core lacks"`
+	Verdict       string      `json:"verdict,omitempty" doc:"finished, in words; absent in a preview"`
+	Summary       string      `json:"summary,omitempty" doc:"the counts, in words"`
+	Reasons       []string    `json:"reasons,omitempty" doc:"why the report is not finished, beside the states of nodes and regions"`
+	NodeStates    []NodeState `json:"node_states,omitempty" doc:"how many nodes are in each state, first the state with the most left to do"`
 }
 
 // ClusterRequest is a request to erase a label in all spaces.
@@ -146,21 +184,50 @@ func (g EraserGuard) PreviewErasure(ctx context.Context, q ErasureQuery) (Erasur
 // everySpace is allowed only by a right for all spaces, and by no token that a pin at this node keeps out.
 var everySpace = []Action{Reach{Right: token.Erase, Space: "*"}, Reach{Right: token.Erase}}
 
-// EraseEverywhere needs the right to erase in all spaces.
-func (g EraserGuard) EraseEverywhere(ctx context.Context, cmd session.Command, level Durability) (ErasedEverywhere, error) {
+// check refuses a client that may not erase in all spaces. With [Extent.Permitted], it narrows the extent to the spaces in which
+// the client may do an action.
+func (e *Extent) check(ctx context.Context, action func(space string) Action) error {
+	who, err := ClientOf(ctx)
+	if err != nil {
+		return err
+	}
+	if err := Permit(who, everySpace...); err == nil || !e.Permitted {
+		return cmp.Or(err, Permit(who, action("*")))
+	}
+	e.only = func(space string) bool { return Permit(who, action(space)) == nil }
+	return Permit(who, EraseSomeSpace{})
+}
+
+func eraseIn(space string) Action { return Reach{Right: token.Erase, Space: space} }
+
+// EraseEverywhere needs the right to erase in all spaces; see [Extent].
+func (g EraserGuard) EraseEverywhere(ctx context.Context, cmd session.Command, level Durability, extent Extent) (ErasedEverywhere, error) {
 	cmd.Space = "*"
-	if err := Check(ctx, append([]Action{Write{&cmd}}, everySpace...)...); err != nil {
+	err := extent.check(ctx, func(space string) Action {
+		inSpace := cmd
+		inSpace.Space = space
+		return Write{&inSpace}
+	})
+	if err != nil {
 		return ErasedEverywhere{}, err
 	}
-	return g.node.EraseEverywhere(ctx, cmd, level)
+	return g.node.EraseEverywhere(ctx, cmd, level, extent)
 }
 
 // ReportLabel needs the same.
 func (g EraserGuard) ReportLabel(ctx context.Context, ask TallyAsk) (LabelReport, error) {
-	if err := Check(ctx, everySpace...); err != nil {
+	if err := ask.Extent.check(ctx, eraseIn); err != nil {
 		return LabelReport{}, err
 	}
 	return g.node.ReportLabel(ctx, ask)
+}
+
+// ListErasedLabels needs the same.
+func (g EraserGuard) ListErasedLabels(ctx context.Context, extent Extent, limit int) (ErasedLabels, error) {
+	if err := extent.check(ctx, eraseIn); err != nil {
+		return ErasedLabels{}, err
+	}
+	return g.node.ListErasedLabels(ctx, extent, limit)
 }
 
 // FindLabel looks only into the spaces that the client may read or erase as a whole.

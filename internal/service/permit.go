@@ -54,25 +54,28 @@ type (
 		Instructs bool // the request has instructions, which speak as the system
 		Dictates  bool // the request has tools or an output format, which can dictate what the assistant says
 	}
+	// EraseSomeSpace needs the right to erase in at least one whole space. It reads nothing.
+	EraseSomeSpace struct{}
 	// ReadStatus reads the state of the node.
 	ReadStatus struct{}
 	// Administer is an act of an administrator.
 	Administer struct{}
 )
 
-func (Enter) isAction()        {}
-func (Reach) isAction()        {}
-func (Read) isAction()         {}
-func (Write) isAction()        {}
-func (Upload) isAction()       {}
-func (Signal) isAction()       {}
-func (Subscribe) isAction()    {}
-func (Publish) isAction()      {}
-func (SteerRollout) isAction() {}
-func (JudgeRollout) isAction() {}
-func (Ask) isAction()          {}
-func (ReadStatus) isAction()   {}
-func (Administer) isAction()   {}
+func (Enter) isAction()          {}
+func (Reach) isAction()          {}
+func (Read) isAction()           {}
+func (Write) isAction()          {}
+func (Upload) isAction()         {}
+func (Signal) isAction()         {}
+func (Subscribe) isAction()      {}
+func (Publish) isAction()        {}
+func (SteerRollout) isAction()   {}
+func (JudgeRollout) isAction()   {}
+func (Ask) isAction()            {}
+func (EraseSomeSpace) isAction() {}
+func (ReadStatus) isAction()     {}
+func (Administer) isAction()     {}
 
 // Permit returns nil if the claims allow all of the actions. nil claims allow everything: the cluster has no tokens.
 // Permit reads nothing, so a refusal cannot tell what exists. It checks the scope of all actions before any other rule.
@@ -138,6 +141,11 @@ func inScope(who *token.Claims, action Action) error {
 			return nil
 		}
 		return lacks(who, "ask:"+a.Model)
+	case EraseSomeSpace:
+		if who.Scope.AllowsSomeSpace(token.Erase) {
+			return nil
+		}
+		return lacks(who, "erase:*")
 	case ReadStatus:
 		if who.Scope.MayStatus() {
 			return who.Outsider.Bars("")
@@ -175,7 +183,7 @@ func withinRules(who *token.Claims, action Action) error {
 		return mayUseRollout(who, token.Read, a.Space, nameOf(a.Session))
 	case Ask:
 		return mayAsk(who, a)
-	case Enter, Reach, Read, Subscribe, ReadStatus, Administer:
+	case Enter, Reach, Read, Subscribe, EraseSomeSpace, ReadStatus, Administer:
 	}
 	return nil
 }

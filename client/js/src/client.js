@@ -88,7 +88,9 @@ export class Client extends EventTarget {
     return this.#eraseLabel(`/v1/spaces/${encodeURIComponent(space)}/erasures`, label, space, options);
   }
 
-  eraseLabelEverywhere(label, options = {}) { return this.#eraseLabel("/v1/erasures", label, undefined, options); }
+  eraseLabelEverywhere(label, { permitted = false, ...options } = {}) {
+    return this.#eraseLabel(`/v1/erasures${permitted ? "?permitted=true" : ""}`, label, undefined, options);
+  }
 
   async #eraseLabel(path, label, space, options) {
     const before = this.#queue.now();

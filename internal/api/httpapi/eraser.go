@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"encoding/hex"
 	"net/http"
 	"slices"
 
@@ -23,11 +24,16 @@ func (a *api) eraserRoutes() []route.Route {
 			Answer:  service.Undoing{}, Status: 200, Scope: access.ToAdmin, Serve: a.erasing(a.undoErasure)},
 		{Method: http.MethodPost, Path: "/v1/erasures", Name: "erase-everywhere",
 			Summary: "Erase all sessions with a label in all spaces and regions, also those that arrive later",
-			Query:   route.PreviewQuery, Body: eraseLabelSchema{}, Answer: service.ErasedEverywhere{}, Status: 200, Scope: access.ToErase,
+			Query:   []string{route.DryRun, "permitted"}, Body: eraseLabelSchema{}, Answer: service.ErasedEverywhere{}, Status: 200, Scope: access.ToErase,
 			Serve: a.erasing(a.eraseEverywhere), Preview: a.erasing(a.previewEverywhere)},
 		{Method: http.MethodGet, Path: "/v1/erasures", Name: "report-label",
 			Summary: "Show how far the erasure of a label is in the whole cluster; see docs/secure/erasure.md",
-			Query:   []string{"label"}, Answer: service.LabelReport{}, Status: 200, Scope: access.ToErase, Serve: a.erasing(a.reportLabel)},
+			Query:   []string{"label", "label_hash", "permitted"}, Answer: service.LabelReport{}, Status: 200, Scope: access.ToErase,
+			Serve: a.erasing(a.reportLabel)},
+		{Method: http.MethodGet, Path: "/v1/erasures/labels", Name: "list-erased-labels",
+			Summary: "List the labels that were last to be erased in any space, by key and hash",
+			Query:   []string{"limit", "permitted"}, Answer: service.ErasedLabels{}, Status: 200, Scope: access.ToErase,
+			Serve: a.erasing(a.listErasedLabels)},
 	}
 }
 
@@ -98,8 +104,15 @@ func (a *api) previewEverywhere(w http.ResponseWriter, r *http.Request) (any, er
 	if err != nil {
 		return nil, err
 	}
-	return a.eraser.ReportLabel(r.Context(), service.TallyAsk{Label: session.LabelHash(do.Label), Count: true})
+	q := parse.NewQuery(r)
+	ask := service.TallyAsk{Label: session.LabelHash(do.Label), Count: true, Extent: readExtent(q)}
+	if q.Err != nil {
+		return nil, q.Err
+	}
+	return a.eraser.ReportLabel(r.Context(), ask)
 }
+
+func readExtent(q *parse.Query) service.Extent { return service.Extent{Permitted: q.Flag("permitted")} }
 
 func readLabelToErase(w http.ResponseWriter, r *http.Request) (do session.EraseLabel, body []byte, err error) {
 	if body, err = exchange.ReadBody(w, r); err != nil {
@@ -115,6 +128,11 @@ func (a *api) eraseEverywhere(w http.ResponseWriter, r *http.Request) (any, erro
 	if err != nil {
 		return nil, err
 	}
+	q := parse.NewQuery(r)
+	extent := readExtent(q)
+	if q.Err != nil {
+		return nil, q.Err
+	}
 	inSpace := r.Clone(r.Context()) // the headers of a write are read for a space
 	inSpace.SetPathValue("space", "default")
 	cmd, level, err := a.command(inSpace, body)
@@ -125,21 +143,44 @@ func (a *api) eraseEverywhere(w http.ResponseWriter, r *http.Request) (any, erro
 		return nil, problem.New("bad_header", "an erasure by label takes no condition").At("If-Match")
 	}
 	cmd.Session, cmd.Do = session.ErasureSession, do
-	done, err := a.eraser.EraseEverywhere(r.Context(), cmd, level)
+	done, err := a.eraser.EraseEverywhere(r.Context(), cmd, level, extent)
 	access.DetailsOf(r.Context()).Erasure = done.ID
 	return done, err
 }
 
 func (a *api) reportLabel(_ http.ResponseWriter, r *http.Request) (any, error) {
 	q := parse.NewQuery(r)
-	eq := readErasureQuery(q)
-	if eq.Label == "" {
-		q.Fail("label", "key=value")
-	}
+	ask := service.TallyAsk{Label: readLabelHash(q), Extent: readExtent(q)}
 	if q.Err != nil {
 		return nil, q.Err
 	}
-	return a.eraser.ReportLabel(r.Context(), service.TallyAsk{Label: session.LabelHash(eq.Label)})
+	return a.eraser.ReportLabel(r.Context(), ask)
+}
+
+// readLabelHash reads a label, or its hash.
+func readLabelHash(q *parse.Query) (hash session.Digest) {
+	label := readErasureQuery(q).Label
+	if !q.Values.Has("label_hash") {
+		if label == "" {
+			q.Fail("label", "key=value")
+		}
+		return session.LabelHash(label)
+	}
+	given, err := hex.DecodeString(q.String("label_hash"))
+	if err != nil || len(given) != len(hash) || label != "" {
+		q.Fail("label_hash", "32 hexadecimal digits, in place of label")
+	}
+	copy(hash[:], given)
+	return hash
+}
+
+func (a *api) listErasedLabels(_ http.ResponseWriter, r *http.Request) (any, error) {
+	q := parse.NewQuery(r)
+	extent, limit := readExtent(q), q.Limit()
+	if q.Err != nil {
+		return nil, q.Err
+	}
+	return a.eraser.ListErasedLabels(r.Context(), extent, limit)
 }
 
 func (a *api) undoErasure(_ http.ResponseWriter, r *http.Request) (any, error) {

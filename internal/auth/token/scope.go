@@ -251,6 +251,11 @@ func (s Scope) Enters(r Right, space string) bool {
 	return s.Admin || slices.ContainsFunc(s.places, func(p place) bool { return p.right >= r && p.space.matches(space) })
 }
 
+// AllowsSomeSpace reports whether the right is given in at least one whole space.
+func (s Scope) AllowsSomeSpace(r Right) bool {
+	return s.Admin || slices.ContainsFunc(s.places, func(p place) bool { return p.right >= r && !p.inside })
+}
+
 // MayAsk reports whether a model may be called.
 func (s Scope) MayAsk(model string) bool {
 	return s.Admin || slices.ContainsFunc(s.models, func(p pattern) bool { return p.matches(model) })

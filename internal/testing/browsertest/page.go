@@ -167,3 +167,10 @@ func (p *Page) Picture() []byte {
 	p.t.Helper()
 	return run(p, "take a picture", chromedp.CaptureScreenshot())
 }
+
+// In returns the same page for a subtest, which its calls then fail.
+func (p *Page) In(t testing.TB) *Page {
+	shared := *p
+	shared.t = t
+	return &shared
+}

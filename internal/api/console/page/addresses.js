@@ -7,7 +7,8 @@ import { rightsOf } from "./rights.js";
 const nameCounts = { edge: 1, session: 2, rollout: 2 };
 
 /** The right that a view needs. Other views show whichever conversations the token reads. */
-const needs = { "": "status", edges: "status", edge: "admin", session: "read", rollouts: "readRollouts", rollout: "readRollouts" };
+const needs = { "": "status", edges: "status", edge: "admin", session: "read", rollouts: "readRollouts", rollout: "readRollouts",
+  people: "list", person: "list", erasure: "reports" };
 
 /** @param {string} hash @returns {Address | undefined} undefined if the address is malformed */
 export function parseAddress(hash) {

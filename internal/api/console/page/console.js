@@ -7,6 +7,8 @@ import { drawRefusal, notice, wantsToken } from "./notices.js";
 import { Outbox } from "./outbox.js";
 import { fill, h, limitLinks, plural } from "./ui.js";
 import { Edge } from "./edge.js";
+import { Erasure, People } from "./erasures.js";
+import { Person } from "./person.js";
 import { EdgeList, Sites } from "./sites.js";
 import { Sessions } from "./sessions.js";
 import { Talk } from "./talk.js";
@@ -16,9 +18,10 @@ import { Waiting } from "./waiting.js";
 
 const EVERY = 5000; // ms between looks at what has no events
 const $ = (id) => document.getElementById(id);
-const views = { "": Sites, edge: Edge, edges: EdgeList, sessions: Sessions, session: Talk, rollouts: Rollouts, waiting: Waiting };
+const views = { "": Sites, edge: Edge, edges: EdgeList, sessions: Sessions, session: Talk, rollouts: Rollouts, waiting: Waiting,
+  people: People, person: Person, erasure: Erasure };
 /** The navigation. The first screen is the first of these that the token may read. */
-const tabs = { "": "Sites", sessions: "Conversations", rollouts: "Rollouts", waiting: "Waiting" };
+const tabs = { "": "Sites", sessions: "Conversations", people: "People", rollouts: "Rollouts", waiting: "Waiting" };
 
 /** What the views share. */
 export const app = {
@@ -128,7 +131,8 @@ function openView() {
     open = location.hash;
     const address = parseAddress(open);
     view = makeView(address);
-    tab = { session: app.list === "#waiting" ? "waiting" : "sessions", edge: "", edges: "", rollout: "rollouts" }[address?.name] ?? address?.name;
+    tab = { session: app.list === "#waiting" ? "waiting" : "sessions", edge: "", edges: "", rollout: "rollouts",
+      person: "people", erasure: "people" }[address?.name] ?? address?.name;
   }
   scrollTo(0, 0);
   app.draw();

@@ -39,6 +39,7 @@ export function rightsOf({ subject, scope = subject ? "" : "admin", say }, space
     reply: has("write", session) && (!say || say.includes("assistant")),
     label: has("erase", session) || (has("write") && !say),
     erase: has("erase", session),
+    reports: has("erase"),
     eraseByLabel: has("erase") && !say,
   };
 }

@@ -1,7 +1,7 @@
 // The conversations of a space, and how one is found in all spaces: by name, label, state, time, and by words in its messages.
 import { takenOver } from "./causeway.js";
 import { whoHas } from "./desk.js";
-import { Eraser } from "./labels.js";
+import { offerPerson } from "./person.js";
 import { lastMessage } from "./preview.js";
 import { rightsOf } from "./rights.js";
 import { drawHit, drawOmitted, GONE, Search } from "./search.js";
@@ -22,7 +22,6 @@ export class Sessions {
   #asked;
   #space;
   #address = location.hash;
-  #eraser;
   #spaces = [];
   #list; // undefined until something was read
   #next; // where the list goes on
@@ -45,11 +44,6 @@ export class Sessions {
     this.#spaces = (await this.#app.ask("spaces")).spaces;
     if (!this.#asked.space && !this.#spaces.includes(this.#space)) this.#space = this.#spaces[0] ?? this.#space;
     this.#app.list = this.#address;
-    this.#eraser ??= new Eraser(this.#app, this.#space, () => {
-      if (this.#isSearch) return this.#recheck().then(() => this.#app.draw());
-      this.#list = undefined; // if this read fails, the next look reads all again
-      return this.#more([], "");
-    });
     if (!this.#list && !this.#searching) await this.#more([], ""); // another look may have been faster
   }
 
@@ -272,7 +266,7 @@ export class Sessions {
     return [
       h("h1", {}, "Conversations"),
       this.#form(),
-      !this.#everywhere && rightsOf(this.#app.identity, this.#space).eraseByLabel && this.#eraser?.draw(),
+      offerPerson(this.#asked.words),
       this.#gaps(),
       list.length > 0 && h("ul", { key: "list", className: "list inbox" }, list.map((one) => row(one, this.#everywhere))),
       this.#list && !list.length && !this.#searching && this.#nothing(),

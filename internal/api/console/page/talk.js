@@ -267,7 +267,7 @@ export class Talk {
         titleOf(about) !== about.id && ` · ${about.id}`,
         " ",
         drawReasons(reasonsOf(about)),
-        labels(about.labels),
+        labels(about.labels, true),
       ),
       waits &&
         h(

@@ -132,11 +132,21 @@ export const prose = (text) => text.split("`").map((part, i) => (i % 2 ? h("code
 
 export const nodeOf = (origin) => origin?.split("~")[0];
 
-/** Labels as they are written. Those that say why a conversation waits are put into words by waiting.js. */
-export const labels = (all) =>
+/** Labels as they are written. Those that say why a conversation waits are put into words by waiting.js. Linked labels lead to a person's page. */
+export const labels = (all, linked = false) =>
   Object.entries(all)
     .filter((pair) => !/^waiting\.(handoff|approval|failed)=yes$/.test(pair.join("=")))
-    .map(([name, value]) => fallbackLabel(all, name) ?? h("span", { className: "label" }, `${name} ${value}`));
+    .map(([name, value]) => fallbackLabel(all, name) ?? label(name, value, linked && name !== "title"));
+
+const label = (/** @type {string} */ name, /** @type {string} */ value, /** @type {boolean} */ linked) =>
+  linked
+    ? h("a", { className: "label", href: linkToPerson(`${name}=${value}`) }, `${name} ${value}`)
+    : h("span", { className: "label" }, `${name} ${value}`);
+
+export const linkToPerson = (/** @type {string} */ label) => `#person?${new URLSearchParams({ label })}`;
+
+/** A label that somebody has typed or pasted, without the spaces around its key and its value. */
+export const typedLabel = (/** @type {string} */ text) => text.trim().replace(/\s*=\s*/, "=");
 
 /** The key of the label of conversations in which a fallback model has answered, at one node or at any. */
 export const fallbackKey = (node = "") => (node ? `model.fallback.${node}` : "model.fallback");

@@ -31,6 +31,8 @@ var queryParams = map[string]struct{ kind, doc string }{
 	"dry_run":    {"boolean", "change nothing, and only report what is wrong or what the call would affect"},
 	"state":      {"string", "initialized, active, paused or ended"},
 	"label":      {"string", "key=value; a copy or an export then has only that person's turns of a shared session"},
+	"label_hash": {"string", "in place of label: its hash, as GET /v1/erasures/labels gives it"},
+	"permitted":  {"boolean", "if the token may not erase in all spaces, cover this node's spaces in which it may"},
 	"sort":       {"string", "activity (default), the newest first, or name"},
 	"base":       {"string", "version that was trained"},
 	"examples":   {"integer", "how many examples the update rests on"},
