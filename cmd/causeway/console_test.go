@@ -111,7 +111,7 @@ func TestConsole(t *testing.T) {
 	o := openConsole(t, url(1)+"/")
 	o.Until(`location.pathname === "/console/"`)
 	startWrong(t, base)
-	o.sees(fmt.Sprintf("All %d edges are attached.", edges+1), "wrong: 95 s slow", "clock offset", "What to do: Set the system clock")
+	o.sees(fmt.Sprintf("Edges: 1 of %d needs a look", edges+1), "wrong: 95 s slow", "clock offset", "What to do: Set the system clock")
 	o.Eval(`document.querySelector("a[href='#edge/edge-wrong']").click()`)
 	o.sees("Recent log", "msg=attached", "set the system clock right")
 	o.looksRight("edge")
@@ -135,7 +135,7 @@ func TestConsole(t *testing.T) {
 		}
 		return n == 2
 	})
-	o.sees(fmt.Sprintf("2 of %d edges are cut off.", edges+1), "What to do: Wait if the site is offline")
+	o.sees(fmt.Sprintf("Edges: 3 of %d need a look", edges+1), "2 away", "What to do: Wait if the site is offline")
 	say(t, "POST", url(1)+"/v1/spaces/default/sessions", "Ann", `{"id": "over"}`)
 	say(t, "POST", url(1)+"/v1/spaces/default/sessions/over/transitions", "Ann", `{"to": "ended"}`)
 	o.sees("1 conversation has ended or expired", "at the core nodes frees that")

@@ -34,6 +34,7 @@ type fedChain struct {
 	url    string
 	bus    *nats.Conn
 	behind atomic.Bool  // slowShop is
+	mute   atomic.Bool  // slowShop gives no findings
 	cutOff atomic.Int64 // so many shops are, from the first on
 }
 
@@ -92,6 +93,7 @@ func (c *fedChain) report(n int) {
 	if n%4 == 0 {
 		r.Models[0].Serves = "small"
 	}
+	r.Rollouts = []protocol.RolloutUse{promptAt(n)}
 	if r.Node == slowShop {
 		r.Site = slowSite
 	}
@@ -133,6 +135,9 @@ func (c *fedChain) answerExamination(m *nats.Msg) {
 	if err != nil {
 		c.t.Error(err)
 		return
+	}
+	if c.mute.Load() {
+		found = []byte("noise") // the core takes this as it takes silence, but at once
 	}
 	data, err := protocol.AppendMessage(nil, protocol.NodeReport{Node: slowShop, Examine: request.Examine, Findings: found})
 	c.publish(trust.DiagnosisSubject(slowShop), data, err)
@@ -196,12 +201,12 @@ func TestConsoleOfAChain(t *testing.T) {
 			t.Error("the name of a site became markup")
 		}
 	}
-	c.firstScreens(o, "well", "all 2000 are well", "All 2,000 edges are well.")
+	c.firstScreens(o, "well", "all 2000 are well", "Edges: all 2000 are well")
 	o.picture("well")
 
 	c.behind.Store(true)
 	c.cutOff.Store(29)
-	c.firstScreens(o, "trouble", "away: 29, behind: 1, well: 1970", "30 of 2,000 edges need a look.")
+	c.firstScreens(o, "trouble", "away: 29, behind: 1, well: 1970", "Edges: 30 of 2000 need a look")
 	o.sees("20 more need a look.")
 	o.looksRight("trouble")
 	click("1 behind")
@@ -249,8 +254,11 @@ func TestConsoleOfAChain(t *testing.T) {
 		e2etest.Call(t, "GET", c.url+"/v1/cluster/overview?"+query, nil, 400, nil)
 	}
 
+	t.Run("a silent shop stays behind", func(t *testing.T) { c.showsSilentShopBehind(o.in(t)) })
+	t.Run("rollouts agree with the command", func(t *testing.T) { c.showsRollouts(o.in(t)) })
+
 	c.cutOff.Store(chainShops)
 	o.Eval(`location.hash = ""`)
-	c.firstScreens(o, "cut", "away: 2000", "2,000 of 2,000 edges need a look.")
+	c.firstScreens(o, "cut", "away: 2000", "Edges: 2000 of 2000 need a look")
 	o.picture("cut")
 }

@@ -101,7 +101,7 @@ func TestRegionsInPages(t *testing.T) {
 
 	ann.presses("eu is away")
 	ann.presses("eu-us is cut off")
-	o.sees("linked", "All 2 edges are attached.", "in region us")
+	o.sees("linked", "Edges: all 2 are well", "in region us")
 	o.seesNo("Region us is away.")
 	o.looksRight("healed")
 }

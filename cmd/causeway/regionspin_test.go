@@ -77,7 +77,7 @@ func (n *regionNode) closesRoutes(token string) {
 		Paths map[string]map[string]json.RawMessage
 	}
 	n.get("/openapi.json").is(200).into(&api)
-	open := []string{"/healthz", "/readyz", "/openapi.json", "/docs", "/v1/identity", "/v1/spaces", "/v1/waiting", "/v1/sessions", "/v1/export", "/v1/stream", "/mcp"}
+	open := []string{"/healthz", "/readyz", "/openapi.json", "/docs", "/v1/identity", "/v1/spaces", "/v1/waiting", "/v1/rollouts", "/v1/sessions", "/v1/export", "/v1/stream", "/mcp"}
 	bodies := map[string]string{"/v1/tokens": `{"subject":"bob","scope":"read:*"}`}
 	parameter, refused := regexp.MustCompile(`\{\w+\}`), 0
 	for route, methods := range api.Paths {

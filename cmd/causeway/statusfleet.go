@@ -104,11 +104,7 @@ func printGaps(out io.Writer, gaps []service.EdgeGap) {
 // printFleet prints the counts of a large fleet, and its worst edges.
 func printFleet(out io.Writer, v *fleetview.View, unheard int) error {
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
-	if v.Troubled == 0 {
-		fmt.Fprintf(w, "\nedges\tall %d are well\n", v.Total)
-	} else {
-		fmt.Fprintf(w, "\nedges\t%d of %d need a look\n", v.Troubled, v.Total)
-	}
+	fmt.Fprintf(w, "\nedges\t%s\n", v.Summary)
 	if unheard > 0 {
 		fmt.Fprintf(w, "no report\t%d more have joined; see causeway cluster nodes\n", unheard)
 	}

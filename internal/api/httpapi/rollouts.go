@@ -60,6 +60,8 @@ type (
 
 func (a *api) rolloutRoutes() []route.Route {
 	return []route.Route{
+		{Method: http.MethodGet, Path: "/v1/rollouts", Name: "list-all-rollouts", Summary: "List the rollouts of all spaces, without their edges",
+			Query: []string{"limit", "after"}, Answer: rolloutsPage{}, Status: 200, Scope: access.ToEnter, Serve: a.listAllRollouts},
 		{Method: http.MethodGet, Path: rolloutsPath, Name: "list-rollouts", Summary: "List the rollouts of a space, and how far they went",
 			Answer: rolloutsAnswer{}, Status: 200, Scope: access.ToRead, Serve: withTarget(a.listRollouts)},
 		{Method: http.MethodGet, Path: rolloutPath, Name: "get-rollout", Summary: "Show how far a rollout went",
@@ -89,7 +91,7 @@ func (a *api) listRollouts(w http.ResponseWriter, r *http.Request, space, _ stri
 	out := rolloutsAnswer{Rollouts: []service.Rollout{}}
 	for _, id := range names {
 		shown, err := a.rollouts.Rollout(r.Context(), space, id)
-		if errors.Is(err, session.ErrSessionErased) || errors.Is(err, session.ErrSessionExpired) {
+		if isRemoved(err) {
 			continue
 		}
 		if err != nil {
@@ -244,7 +246,7 @@ var errNewest = errors.New("it is the newest version")
 // startRollout writes a version, unless it is the newest one already: so a pipeline may say the same each time.
 func (a *api) startRollout(w http.ResponseWriter, r *http.Request, space, id string) error {
 	known, err := a.rollouts.Rollout(r.Context(), space, id)
-	missing := errors.Is(err, session.ErrNoSession) || errors.Is(err, session.ErrSessionErased) || errors.Is(err, session.ErrSessionExpired)
+	missing := errors.Is(err, session.ErrNoSession) || isRemoved(err)
 	if err != nil && !missing {
 		return err
 	}

@@ -45,8 +45,10 @@ func (r *Reports) Examine(ctx context.Context, name string) (service.Examination
 		found, err := r.askForFindings(ctx, name)
 		if err != nil {
 			x.Unanswered, x.Edge.Stale = err.Error(), true
-			x.Edge.Sync, x.Edge.BehindSince = service.SyncUnknown, nil
-			x.Edge.Condition = fleetview.Condition(&x.Edge, time.Now())
+			if x.Edge.Sync != service.SyncBehind { // silence puts "in sync" in doubt, but a full link explains both a delay and silence
+				x.Edge.Sync = service.SyncUnknown
+				x.Edge.Condition = fleetview.Condition(&x.Edge, time.Now())
+			}
 			break
 		}
 		r.Contact(name)

@@ -2,6 +2,7 @@ package fleetview
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -32,6 +33,7 @@ type View struct {
 	Total      int     `json:"total" doc:"edges of which this core node has a report, in all regions"`
 	Large      bool    `json:"large" doc:"there are too many edges to list them all on a first screen"`
 	Troubled   int     `json:"troubled" doc:"edges whose condition is not well"`
+	Summary    string  `json:"summary" doc:"total and troubled, in words"`
 	Conditions []Count `json:"conditions" doc:"the worst first"`
 	Releases   []Count `json:"releases" doc:"the most frequent first, as in the following lists"`
 	Models     []Count `json:"models" doc:"the models that get new turns; none: all servers of a model are down; unknown: the report is stale"`
@@ -136,6 +138,7 @@ func Select(edges []service.EdgeStatus, q Query) View {
 			selected = append(selected, e)
 		}
 	}
+	v.Summary = summary(v.Troubled, v.Total)
 	slices.SortFunc(selected, worstFirst)
 	v.Matching = len(selected)
 	selected = selected[min(q.Offset, len(selected)):]
@@ -146,6 +149,21 @@ func Select(edges []service.EdgeStatus, q Query) View {
 		v.Edges = append(v.Edges, *e)
 	}
 	return v
+}
+
+// summary says whether the edges are well. The command and the console both show it.
+func summary(troubled, total int) string {
+	switch {
+	case total == 0:
+		return "none has reported yet"
+	case troubled == 1:
+		return fmt.Sprintf("1 of %d needs a look", total)
+	case troubled > 1:
+		return fmt.Sprintf("%d of %d need a look", troubled, total)
+	case total == 1:
+		return "the only one is well"
+	}
+	return fmt.Sprintf("all %d are well", total)
 }
 
 func (q *Query) selects(e *service.EdgeStatus) bool {

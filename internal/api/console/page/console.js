@@ -13,13 +13,13 @@ import { EdgeList, Sites } from "./sites.js";
 import { Sessions } from "./sessions.js";
 import { Talk } from "./talk.js";
 import { rightsOf } from "./rights.js";
-import { Rollouts } from "./rollouts.js";
+import { Rollout, Rollouts } from "./rollouts.js";
 import { Waiting } from "./waiting.js";
 
 const EVERY = 5000; // ms between looks at what has no events
 const $ = (id) => document.getElementById(id);
 const views = { "": Sites, edge: Edge, edges: EdgeList, sessions: Sessions, session: Talk, rollouts: Rollouts, waiting: Waiting,
-  people: People, person: Person, erasure: Erasure };
+  rollout: Rollout, people: People, person: Person, erasure: Erasure };
 /** The navigation. The first screen is the first of these that the token may read. */
 const tabs = { "": "Sites", sessions: "Conversations", people: "People", rollouts: "Rollouts", waiting: "Waiting" };
 

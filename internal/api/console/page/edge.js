@@ -1,5 +1,6 @@
 // One edge, examined through a core node: its status and its recent log.
 import { diskSection } from "./disk.js";
+import { wordFor } from "./fleet.js";
 import { modeCard } from "./sites.js";
 import { h, moment, plural, since, span } from "./ui.js";
 
@@ -24,18 +25,17 @@ export class Edge {
     const again = () => {
       this.#asking = this.#found = undefined;
       this.#app.draw();
-      this.#app.look();
     };
     return [
       h("h1", {}, this.title),
-      h("p", { className: "again" }, h("button", { onclick: again }, "Ask again")),
+      h("p", { className: "again" }, this.#app.button("Ask again", again)),
       this.#found ? examination(this.#found, this.#texts) : h("p", {}, "Asking the edge …"),
     ];
   }
 }
 
 function examination({ edge, findings, unanswered, clock_ahead_ms: ahead = 0 }, texts) {
-  const { node, state, last_contact_at: contact, last_absence: absence, site, behind_since: behind } = edge,
+  const { node, state, condition, last_contact_at: contact, last_absence: absence, site, behind_since: behind } = edge,
     modes = (findings?.status ?? edge).degraded ?? [],
     warn = (text) => h("p", { className: "card warn" }, text);
   return [
@@ -43,7 +43,7 @@ function examination({ edge, findings, unanswered, clock_ahead_ms: ahead = 0 }, 
       "div",
       { className: "card" },
       site && h("p", {}, `Site: ${site}`),
-      h("p", {}, `State: ${state}. Last contact: `, moment(contact), "."),
+      h("p", {}, `Condition: ${wordFor(condition)}. State: ${wordFor(state)}. Last contact: `, moment(contact), "."),
       absence && h("p", {}, "Last absence, ", moment(absence.since), " to ", moment(absence.until), `: ${absence.why}.`),
     ),
     behind &&

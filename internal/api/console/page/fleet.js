@@ -1,4 +1,4 @@
-// What leads through a large fleet: the search, the counts, and the pages of a list. The node counts, selects and sorts.
+// What leads through a fleet: the search, the counts, and the pages of a list. The node counts, selects and sorts.
 import { h, plural, since, span } from "./ui.js";
 
 export const PAGE = 50; // edges
@@ -12,7 +12,6 @@ const FILTERS = {
   region: "region",
   search: "name or site",
 };
-const WORDS = { too_old: "too old", stalled: "not syncing", away: "cut off", unknown: "not known" }; // for conditions
 const MEANS = {
   too_old: "These edges run a release that the core refuses. They keep what is written there, and send it after their upgrade.",
   stalled: "These edges reach the core, but do not sync. Their degraded modes say why.",
@@ -23,12 +22,14 @@ const MEANS = {
 };
 
 const number = (n) => n.toLocaleString("en");
-const wordFor = (condition) => WORDS[condition] ?? condition;
+
+/** One of the node's names for a condition, a state or a degraded mode, as it is shown. */
+export const wordFor = (name) => name.replaceAll("_", " ");
 
 /** The address of a list of edges. */
-export function listOf(selection = {}) {
+export function listOf(selection = {}, page = "#edges") {
   const query = new URLSearchParams(Object.entries(selection).filter(([, value]) => value));
-  return query.size ? `#edges?${query}` : "#edges";
+  return query.size ? `${page}?${query}` : page;
 }
 
 /** What the address of a list selects. */
@@ -37,19 +38,13 @@ export function selectionOf(query) {
   return { ...filters, offset: Math.max(Number.parseInt(query.get("offset"), 10) || 0, 0) };
 }
 
-/** Whether the fleet is well, in one sentence. */
-export function verdict({ total, troubled }) {
-  if (!troubled) return `All ${number(total)} edges are well.`;
-  return `${number(troubled)} of ${number(total)} edges ${troubled === 1 ? "needs" : "need"} a look.`;
-}
-
-export const behindFor = ({ behind_since: from }) => from && `behind for ${span(since(from))}`;
+const behindFor = ({ behind_since: from }) => from && `behind for ${span(since(from))}`;
 
 /** The condition of an edge, with its duration or its degraded modes. */
 export function conditionOf(edge) {
   const { condition, last_contact_at: contact, degraded } = edge;
-  if (condition === "away") return `cut off for ${span(since(contact))}`;
-  const modes = degraded.map(({ name }) => name.replaceAll("_", " "));
+  if (condition === "away") return `away for ${span(since(contact))}`;
+  const modes = degraded.map(({ name }) => wordFor(name));
   return [behindFor(edge) || ((condition !== "degraded" || !modes.length) && wordFor(condition)), ...modes].filter(Boolean).join(", ");
 }
 
@@ -90,11 +85,14 @@ export function countsSection({ conditions, regions = [], releases, models, mode
   );
 }
 
+/** A number of edges that leads to them. */
+export const countLink = (href, edges, text, ill) => h("a", { key: href, className: ill ? "ill" : "", href }, h("b", {}, number(edges)), text);
+
 function counts(filter, list, most) {
   const item = ({ name, edges }) => {
-    const word = { condition: wordFor(name), degraded: name.replaceAll("_", " ") }[filter] ?? name;
-    const className = filter === "degraded" || (filter === "condition" && name !== "well") ? "ill" : "";
-    return h("a", { key: name, className, href: listOf({ [filter]: name }) }, h("b", {}, number(edges)), filter === "condition" ? " " : " × ", word);
+    const ill = filter === "degraded" || (filter === "condition" && name !== "well");
+    const text = { condition: ` ${wordFor(name)}`, degraded: ` × ${wordFor(name)}` }[filter] ?? ` × ${name}`;
+    return countLink(listOf({ [filter]: name }), edges, text, ill);
   };
   const rest = list.slice(most);
   return (
@@ -111,7 +109,7 @@ export function moreEdges({ total, matching, edges }) {
   return h(
     "p",
     { className: "pages" },
-    more > 0 && h("span", {}, `${number(more)} more ${more === 1 ? "needs" : "need"} a look.`),
+    more > 0 && h("a", { href: listOf({ offset: edges.length }) }, `${number(more)} more ${more === 1 ? "needs" : "need"} a look.`),
     h("a", { href: listOf() }, `All ${number(total)} edges, the worst first`),
   );
 }
@@ -132,7 +130,7 @@ export function listHead({ total, matching }, selection) {
 }
 
 /** Where in its list a page is, and the way to the others. */
-export function pages({ matching, edges }, selection) {
+export function pages({ matching, edges }, selection, address = (selected) => listOf(selected)) {
   const { offset } = selection,
     end = offset + edges.length,
     none = matching ? "The list has no such page." : "No edge matches.";
@@ -140,7 +138,7 @@ export function pages({ matching, edges }, selection) {
     "p",
     { className: "pages" },
     h("span", {}, edges.length ? `${number(offset + 1)} to ${number(end)} of ${number(matching)}` : none),
-    offset > 0 && h("a", { href: listOf({ ...selection, offset: Math.max(Math.min(offset, matching) - PAGE, 0) }) }, "Previous"),
-    end < matching && h("a", { href: listOf({ ...selection, offset: end }) }, "Next"),
+    offset > 0 && h("a", { href: address({ ...selection, offset: Math.max(Math.min(offset, matching) - PAGE, 0) }) }, "Previous"),
+    end < matching && h("a", { href: address({ ...selection, offset: end }) }, "Next"),
   );
 }

@@ -14,11 +14,11 @@ function answering(servers) {
 }
 
 /** What the table of edges says about models, with a link to the conversations in which the edge's fallback has answered. */
-export function modelCell({ node, models = [], stale }) {
+export function modelCell({ node, models = [], stale }, mayRead) {
   if (!models.length) return "";
   const href = `#sessions?${new URLSearchParams({ fallback: "true", node })}`;
   return [
     stale ? `not known, was ${answering(models)}` : answering(models),
-    models.some(({ position }) => position > 0) && [" · ", h("a", { href, ariaLabel: `fallback answers of ${node}` }, "fallback answers")],
+    mayRead && models.some(({ position }) => position > 0) && [" · ", h("a", { href, ariaLabel: `fallback answers of ${node}` }, "fallback answers")],
   ];
 }

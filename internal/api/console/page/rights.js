@@ -15,11 +15,11 @@ function matches(pattern, name) {
 
 /**
  * The rules are those of "Rights" in docs/reference/http.md.
- * @param {{ subject?: string, scope?: string, say?: string[] }} identity the answer of /v1/identity. It has no subject where no token is
- *   needed, and no scope for a token that allows nothing.
+ * @param {{ root?: string, subject?: string, scope?: string, say?: string[] }} identity the answer of /v1/identity. It has no subject where no token is
+ *   needed, and no scope for a token that allows nothing. A cluster with a root was founded, so its administrators always need a token.
  * @param {string} space without one, the rights are those that the token has in any space
  */
-export function rightsOf({ subject, scope = subject ? "" : "admin", say }, space = "", session = "") {
+export function rightsOf({ root, subject, scope = subject ? "" : root ? "status erase:*" : "admin", say }, space = "", session = "") {
   const words = scope.split(" "),
     admin = words.includes("admin");
   const grants = words
@@ -38,6 +38,7 @@ export function rightsOf({ subject, scope = subject ? "" : "admin", say }, space
     write: has("write", session),
     reply: has("write", session) && (!say || say.includes("assistant")),
     label: has("erase", session) || (has("write") && !say),
+    steer: !say && grants.some(({ level, sessions }) => level !== "read" && (!sessions || (sessions.startsWith("rollout:") && matches(sessions, session)))),
     erase: has("erase", session),
     reports: has("erase"),
     eraseByLabel: has("erase") && !say,

@@ -1,6 +1,6 @@
 // How the cluster is: which edge is attached to which core node, what waits where, clocks, and what is to be done.
 import { diskSection } from "./disk.js";
-import { behindFor, conditionOf, countsSection, listHead, listOf, moreEdges, PAGE, pages, searchForm, selectionOf, verdict } from "./fleet.js";
+import { conditionOf, countsSection, listHead, listOf, moreEdges, PAGE, pages, searchForm, selectionOf, wordFor } from "./fleet.js";
 import { incompleteSection } from "./incomplete.js";
 import { modelCell } from "./models.js";
 import { gapNotes, regionsAway, regionsSection } from "./regions.js";
@@ -10,9 +10,7 @@ const KEPT = 60; // minutes that are drawn
 const [WIDTH, HEIGHT] = [72, 20]; // of such a line, in pixels
 const MANY = 8; // edges from which on they can be filtered
 const MOST_CHIPS = 20; // in one box, before a click
-const HEAD = ["edge", "link", "not at the core yet", "lag", "clock", "version"];
-const TROUBLES = { away: "cut off", too_old: "too old", stalled: "not syncing", unknown: "not known" }; // by the state that the core gives
-const troubleOf = ({ up, state }) => up === false && (TROUBLES[state] ?? TROUBLES.away);
+const HEAD = ["edge", "condition", "not at the core yet", "lag", "clock", "version"];
 const NO_QUORUM = "The core has no quorum. Edges go on, and keep what is written there.";
 const byName = (a, b) => a.node.localeCompare(b.node, "en", { numeric: true });
 const thisMinute = () => Math.floor(Date.now() / 60000);
@@ -62,25 +60,25 @@ export class Sites {
 
   /** One page of the edges that the address selects. */
   #list() {
-    const { fleet, edges, node } = this.#now,
+    const { fleet, edges } = this.#now,
       { degraded: mode } = this.selection;
     return [
       listHead(fleet, this.selection),
       gapNotes(this.#now.gaps),
       mode && modeCard({ name: mode, nodes: [] }, this.#texts),
-      fleet.edges.length > 0 && table(edges.slice(0, fleet.edges.length), this.#pasts, node, ["condition", "model"]),
+      fleet.edges.length > 0 && this.#table(edges.slice(0, fleet.edges.length), true),
       pages(fleet, this.selection),
     ];
   }
 
   #largeFleet() {
-    const { fleet, unheard, edges, cores, core, node, regions, status } = this.#now;
+    const { fleet, unheard, edges, cores, regions, status } = this.#now;
     const attachedTo = (name) => {
       const count = fleet.cores.find((one) => one.name === name)?.edges;
       return count && h("p", {}, h("a", { href: listOf({ attached_to: name }) }, plural(count, "edge")));
     };
     return [
-      h("h1", {}, regionsAway(regions), core.quorum ? verdict(fleet) : NO_QUORUM),
+      h("h1", {}, regionsAway(regions), heading(this.#now)),
       gapNotes(this.#now.gaps),
       searchForm(),
       countsSection(fleet, unheard),
@@ -88,7 +86,7 @@ export class Sites {
       h(
         "section",
         { key: "edges" },
-        fleet.edges.length > 0 && [h("h2", {}, "The worst edges"), table(edges.slice(0, fleet.edges.length), this.#pasts, node, ["condition"])],
+        fleet.edges.length > 0 && [h("h2", {}, "The worst edges"), this.#table(edges.slice(0, fleet.edges.length), false)],
         moreEdges(fleet),
       ),
       incompleteSection(status, true),
@@ -108,18 +106,21 @@ export class Sites {
   }
 
   #smallFleet() {
-    const { edges, cores, modes, role, node, regions } = this.#now,
-      known = edges.filter(({ up }) => up !== undefined);
+    const { fleet, unheard, edges, cores, modes, role, regions, status } = this.#now,
+      known = edges.filter(({ up }) => up !== undefined),
+      detached = known.filter(({ up }) => !up);
     const shown = known.filter(({ node, site, core }) => `${node} ${site ?? ""} ${core ?? ""}`.includes(this.#filter));
     const filter = ({ target }) => {
       this.#filter = target.value.trim();
       this.#app.draw();
     };
     return [
-      h("h1", {}, regionsAway(regions), sentence(this.#now), behindSentence(edges)),
+      h("h1", {}, regionsAway(regions), heading(this.#now)),
       gapNotes(this.#now.gaps),
+      role === "edge" && linkNotes(status),
+      fleet.total + unheard > 0 && countsSection(fleet, unheard),
       modesSection(modes, this.#texts),
-      incompleteSection(this.#now.status),
+      incompleteSection(status),
       regionsSection(regions),
       h(
         "section",
@@ -129,11 +130,11 @@ export class Sites {
           "div",
           { className: "cores" },
           cores.map((core) => coreBox(core, chips(edges.filter((edge) => edge.up && edge.core === core.node)), role)),
-          Object.values(TROUBLES).map((title) =>
+          [...new Set(detached.map(({ state }) => state))].map((name) =>
             box(
-              title,
+              wordFor(name),
               "",
-              edges.filter((edge) => troubleOf(edge) === title),
+              detached.filter(({ state }) => state === name),
               "card warn",
             ),
           ),
@@ -157,10 +158,14 @@ export class Sites {
               ariaLabel: "Filter edges",
               oninput: filter,
             }),
-          table(shown, this.#pasts, node),
+          this.#table(shown, true),
         ),
-      diskSection(this.#now.status),
+      diskSection(status),
     ];
+  }
+
+  #table(edges, modelsOnPhone) {
+    return table(edges, this.#pasts, { self: this.#now.node, mayRead: this.#app.rights().readSome, modelsOnPhone });
   }
 }
 
@@ -218,6 +223,7 @@ function itself({ node, spaces, files, version, degraded, models }, link) {
     .sort();
   return {
     node,
+    state: link?.state ?? "down",
     up: link?.state === "attached",
     core: link?.core,
     away: link?.since,
@@ -240,7 +246,7 @@ function modesOf(status, edges, role) {
   for (const { name, since: from, detail } of status.degraded) add(name, status.node, from, detail);
   for (const { node, state, up, away, degraded } of edges) {
     if (node === status.node) continue;
-    if (up === false && state === "away" && role === "core") add("link_down", node, away);
+    if (up === false && state === "away" && role === "core") add("away", node, away);
     for (const { name, since: from, detail } of degraded) {
       if (name !== "link_down" || state === "stalled") add(name, node, from, detail && `${node}: ${detail}`);
     }
@@ -249,35 +255,24 @@ function modesOf(status, edges, role) {
   return [...modes.values()];
 }
 
-function sentence({ role, node, core, edges, region }) {
-  const cut = edges.filter((edge) => troubleOf(edge) === TROUBLES.away).length,
-    all = edges.filter(({ up }) => up !== undefined);
-  if (role === "edge") {
-    if (cut) return `${node} is cut off. It goes on, and sends later what is written here.`;
-    return `${node} is attached to ${all[0].core}${region ? ` in region ${region}` : ""}.`;
-  }
-  if (!core.quorum) return NO_QUORUM;
-  if (!all.length) return "No edge has been here yet.";
-  const attached = all.filter(({ up }) => up).length;
-  if (!cut && attached < all.length) return `Known to be attached: ${attached} of ${plural(all.length, "edge")}.`;
-  if (!cut) return all.length === 1 ? "The only edge is attached." : `All ${all.length} edges are attached.`;
-  const some = `${cut} of ${plural(all.length, "edge")} ${cut === 1 ? "is" : "are"} cut off`;
-  return `${some}. What is written there is kept, and sent later.`;
+/** What `causeway status` says first: at a core node of all edges, and at an edge of its link. */
+function heading({ role, node, core, fleet, region, status: { link } }) {
+  if (role === "core") return core.quorum ? `Edges: ${fleet.summary}` : NO_QUORUM;
+  return `Link of ${node}: ${link?.state ?? "down"}${link?.core ? ` to ${link.core}` : ""}${link?.core && region ? ` in region ${region}` : ""}`;
 }
 
-function behindSentence(edges) {
-  const behind = edges.filter(behindFor);
-  if (behind.length === 1) return ` ${behind[0].node} is behind.`;
-  return behind.length > 1 && ` ${behind.length} edges are behind.`;
-}
+const linkNotes = ({ link, in_sync: inSync }) => [
+  inSync !== undefined && h("p", { className: inSync ? "again" : "again warn" }, `In sync: ${inSync ? "yes" : "no"}`),
+  link?.refused && h("p", { className: "card warn" }, `Refused: ${link.refused}`),
+];
 
 export function modeCard({ name, nodes }, texts) {
-  const { means, do: todo } = texts[name.replace(/_\d+$/, "")] ?? {};
+  const { means, do: todo } = texts[name === "away" ? "link_down" : name.replace(/_\d+$/, "")] ?? {};
   const details = nodes.filter(({ detail }) => detail).map(({ detail }) => h("p", {}, detail));
   return h(
     "article",
     { key: name, className: "card warn" },
-    h("h2", {}, name.replaceAll("_", " ")),
+    h("h2", {}, wordFor(name)),
     h(
       "p",
       {},
@@ -299,10 +294,13 @@ function named({ node, api }) {
   return h("a", { href: `${location.protocol}//${api}/console/` }, node);
 }
 
+/** Only a core node gives a condition. An edge tells its own link and its degraded modes. */
+const isIll = ({ condition, up, degraded }) => (condition ? condition !== "well" : !up || degraded.length > 0);
+
 function chip(edge) {
-  const { node, up, clock, degraded, state } = edge;
+  const { node, up, clock, state } = edge;
   let kind = up ? "" : "seen";
-  if (clock?.alarm || degraded.length || behindFor(edge)) kind = "odd";
+  if (clock?.alarm || (up && isIll(edge))) kind = "odd";
   if (up === false || state === "away") kind = "cut";
   return h("li", { key: node, className: kind }, named(edge));
 }
@@ -337,28 +335,24 @@ function coreBox(core, attached, role) {
   );
 }
 
-/** A row for each edge. A phone shows the columns that tell of trouble, and those in always. The first of them begins the row. */
-function table(edges, pasts, self, always = ["link", "model"]) {
-  const large = always[0] === "condition";
+/** A row for each edge. A phone shows the condition, and the columns that tell of trouble. */
+function table(edges, pasts, { self, mayRead, modelsOnPhone }) {
   const withModels = edges.some(({ models }) => models);
-  const head = withModels ? [...HEAD, "model"] : [...HEAD];
-  head[1] = always[0];
-  const usual = (column) => (always.includes(column) ? "" : "dull");
+  const head = withModels ? [...HEAD, "model"] : HEAD;
+  const usual = (column) => (column === "condition" || (column === "model" && modelsOnPhone) ? "" : "dull");
   const row = (edge) => {
-    const { node, site, region, abroad, up, backlog, lag, clock, version } = edge;
+    const { node, site, region, abroad, state, condition, backlog, lag, clock, version } = edge;
     const cells = [
-      large ? conditionOf(edge) : linkOf(edge),
+      condition ? conditionOf(edge) : `link ${state}`,
       [line(pasts.get(`${node} backlog`), 10, (n) => plural(n, "change")), " ", waiting(edge, self)],
       [line(pasts.get(`${node} lag`), 60, span), " ", lag >= 1 && span(lag)],
       clockOf(clock),
       version,
-      ...(withModels ? [modelCell(edge)] : []),
+      ...(withModels ? [modelCell(edge, mayRead)] : []),
     ];
     const name = node === self || abroad ? node : h("a", { href: `#edge/${encodeURIComponent(node)}` }, node); // only its region examines an edge
     const modelDown = edge.models?.some(({ state }) => state === "down");
-    const ill = large ? edge.condition !== "well" : up === false || behindFor(edge);
-    const late = large ? edge.condition === "lagging" : lag >= 1;
-    const bad = [ill, backlog > 0 || edge.unsent_files > 0, late, clock?.alarm, false, modelDown];
+    const bad = [isIll(edge), backlog > 0 || edge.unsent_files > 0, condition === "lagging", clock?.alarm, false, modelDown];
     return h(
       "tr",
       { key: node },
@@ -368,7 +362,7 @@ function table(edges, pasts, self, always = ["link", "model"]) {
   };
   return h(
     "div",
-    { className: large ? "wide fleet" : "wide", tabIndex: 0, role: "region", ariaLabel: "Edges" },
+    { className: "wide fleet", tabIndex: 0, role: "region", ariaLabel: "Edges" },
     h(
       "table",
       {},
@@ -384,14 +378,6 @@ function table(edges, pasts, self, always = ["link", "model"]) {
       h("tbody", {}, edges.map(row)),
     ),
   );
-}
-
-function linkOf(edge) {
-  const trouble = troubleOf(edge),
-    silent = span(since(edge.away));
-  if (trouble === TROUBLES.away) return `cut off for ${silent}`;
-  const sync = behindFor(edge) || (edge.up && edge.sync === "unknown" && "sync not known");
-  return [trouble || edge.core, edge.stale && `, last contact ${silent} ago`, sync && `, ${sync}`];
 }
 
 function waiting({ node, backlog, unsent_files: files, stale, withheld, backlog_since: oldest }, self) {
