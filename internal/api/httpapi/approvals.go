@@ -48,7 +48,7 @@ func (a *api) approvalRoutes() []route.Route {
 	return []route.Route{
 		{Method: http.MethodGet, Path: route.SessionPath + "/approvals", Name: "list-approvals",
 			Summary: "List what was proposed, who decided, and what was run",
-			Query:   []string{"open"}, Answer: approvalList{}, Status: 200, Scope: access.ToRead, Serve: withTarget(a.listApprovals)},
+			Query:   []string{"open", "missing"}, Answer: approvalList{}, Status: 200, Scope: access.ToRead, Serve: withTarget(a.listApprovals)},
 		{Method: http.MethodPut, Path: route.SessionPath + "/tools/{call}/approval", Name: "ask-approval",
 			Summary: "Ask for the approval of a tool call, and put the session on the waiting list",
 			Body:    approvalSchema{}, Answer: approvalAnswer{}, Status: 200, Scope: access.ToWrite, Write: true,

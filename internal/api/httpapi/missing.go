@@ -30,7 +30,7 @@ func marking(r *http.Request, call string) (*http.Request, error) {
 func marksByDefault(call string, query url.Values) bool {
 	kept := false
 	switch call {
-	case "get-session", "get-message", "copy-session":
+	case "get-session", "get-message", "copy-session", "list-approvals":
 		return false
 	case "list-sessions":
 		kept = query.Has("label") && query.Get("sort") == "name"

@@ -58,6 +58,7 @@ export function drawMessage(message, results, talk) {
       "small",
       {},
       author(message),
+      talk.pins.drawMark(message, talk.about.state),
       explain &&
         explain.why !== "first" && [
           " · ",
@@ -78,6 +79,7 @@ export function drawMessage(message, results, talk) {
     failure && h("p", { className: "warn note" }, "Not answered. ", failures.get(failure.reason)),
     missed && h("p", { className: "warn note" }, "The agent wrote this without knowing that a person had taken over."),
     message.overtaken && h("p", { className: "warn note" }, "its author did not know that the person had moved on"),
+    talk.drawApprovals((one) => one.status === "closed" && one.message === id),
   );
 }
 
@@ -128,10 +130,11 @@ function drawPiece(piece, message, results, talk) {
 export const words = (text, byAgent) =>
   byAgent ? h("div", { className: "words markdown", markdown: text }) : h("p", { className: "words" }, plain(text));
 
-function drawCall({ id, name, text = "{}" }, message, result, { calls, start }) {
+function drawCall({ id, name, text = "{}" }, message, result, { calls, start, approvals }) {
   const open = calls.find((one) => one.id === id && one.message === message);
   let state = result?.failed ? "failed" : "done";
   if (open && !result) state = open.status === "claimed" ? `${open.by} runs it` : "waits for somebody to run it";
+  if (!result && approvals.some((one) => one.call === id && one.message === message && one.status === "waiting")) state = "waits for a decision";
   return h(
     "details",
     { open: Boolean(start) && [message, result?.message.id].includes(start) },

@@ -9,6 +9,7 @@ import { fill, h, limitLinks, plural } from "./ui.js";
 import { Edge } from "./edge.js";
 import { Erasure, People } from "./erasures.js";
 import { Person } from "./person.js";
+import { keepNumbers } from "./exact.js";
 import { EdgeList, Sites } from "./sites.js";
 import { Sessions } from "./sessions.js";
 import { Talk } from "./talk.js";
@@ -39,9 +40,9 @@ export const app = {
   nodeTime: () => clockOffset + performance.now(),
   list: "", // the address of the list that was open last, with its filters
   /** Reads from the node. */
-  ask(path, query = {}) {
+  ask(path, query = {}, options = undefined) {
     const asked = new URLSearchParams(Object.entries(query).filter(([, value]) => value));
-    return this.client.call("GET", `/v1/${path}${asked.size ? `?${asked}` : ""}`);
+    return this.client.call("GET", `/v1/${path}${asked.size ? `?${asked}` : ""}`, options);
   },
   /** What the token allows in a space or a session. @param {string} [space] @param {string} [session] */
   rights: (space, session) => rightsOf(app.identity, space, session),
@@ -164,7 +165,7 @@ function drawHeader() {
 /** Reads who waits for a person, and shows their number. A failure shows as "?", and only the list says more. */
 function count(limit = 1) {
   const { client } = app,
-    counted = app.ask("waiting", { limit, preview: view instanceof Waiting });
+    counted = app.ask("waiting", { limit, preview: view instanceof Waiting }, { reviver: keepNumbers });
   const show = (number) => {
     if (client === app.client) waiting = number; // else the token has changed
     drawHeader();

@@ -73,11 +73,11 @@ export class Drafts {
     return this.#unsaved.size > 0;
   }
 
-  /** @param {Conversation} conversation @returns {string[]} */
-  names(conversation) {
+  /** The conversations that have a draft whose name begins with a prefix. @param {string} prefix @returns {Conversation[]} */
+  conversationsWith(prefix) {
     const stored = keptEntries(this.#app.node, /^draft\//).filter(({ name }) => name.startsWith(this.#owner));
-    const all = [...stored.map(({ entry }) => entry), ...this.#unsaved.values()];
-    return [...new Set(all.filter((draft) => isIn(draft, conversation)).map(({ name }) => name))];
+    const drafts = [...stored.map(({ entry }) => entry), ...this.#unsaved.values()].filter(({ name }) => name.startsWith(prefix));
+    return [...new Map(drafts.map(({ space, session }) => [`${space}/${session}`, { space, id: session }])).values()];
   }
 
   /** The entries of all people, except this person's queue. Its client sends that, so that the person learns of a refusal. */

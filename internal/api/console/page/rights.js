@@ -37,6 +37,7 @@ export function rightsOf({ root, subject, scope = subject ? "" : root ? "status 
     list: has("read"),
     write: has("write", session),
     reply: has("write", session) && (!say || say.includes("assistant")),
+    pin: has("write", session) && (!say || say.includes("system")),
     label: has("erase", session) || (has("write") && !say),
     steer: !say && grants.some(({ level, sessions }) => level !== "read" && (!sessions || (sessions.startsWith("rollout:") && matches(sessions, session)))),
     erase: has("erase", session),

@@ -1,4 +1,5 @@
 // One conversation as people read it, live. What was written at sites that were apart stands side by side.
+import { Approvals, lacksValue } from "./approvals.js";
 import { Attachments } from "./attachments.js";
 import { drawConflict, drawFork, drawMessage, fold, words } from "./bubbles.js";
 import { takenOver } from "./causeway.js";
@@ -7,6 +8,7 @@ import { isErased } from "./erased.js";
 import { fork } from "./forks.js";
 import { labelEditor } from "./labels.js";
 import { arrange, withSaid } from "./lines.js";
+import { Pins } from "./pins.js";
 import { settlement } from "./settle.js";
 import { disputes, h, labels, messageCount, moment, plain, plural, since, span, titleOf } from "./ui.js";
 import { drawReasons, reasonsOf } from "./waiting.js";
@@ -22,11 +24,14 @@ export class Talk {
   unsent; // what is not at the core yet
   calls = []; // of tools, that are to be run or are running
   attachments;
+  approvals = [];
+  pins;
   why = new Set(); // messages of which people want to know why they stand there
   #app;
   #session;
   #path;
   #desk;
+  #cards; // of approvals
   #following = false;
   #erased = false;
   #stop = new AbortController();
@@ -50,6 +55,8 @@ export class Talk {
     this.attachments = new Attachments(app, this.#session);
     this.start = query.get("at"); // a message that was found
     this.#desk = new Desk(app, this.#session, () => this.changed());
+    this.#cards = new Approvals(app, () => this.changed());
+    this.pins = new Pins(app, this.#session, () => this.changed());
   }
 
   /** Makes the next look read the conversation again. */
@@ -66,8 +73,8 @@ export class Talk {
   #forget() {
     this.close();
     this.#erased = true;
-    this.about = this.#desk = undefined;
-    [this.#messages, this.calls] = [[], []];
+    this.about = this.#desk = this.pins = undefined;
+    [this.#messages, this.calls, this.approvals] = [[], [], []];
     for (const held of [this.#texts, this.#saying, this.#disputed]) held.clear();
     this.#app.drafts.drop(this.#session);
     this.#app.client.retry(); // the node refuses the writes that wait
@@ -108,7 +115,8 @@ export class Talk {
   async look() {
     // No event says that the core has a message. The status may be newer than the messages, so both are asked.
     const waits = this.unsent?.backlog || this.#messages.some(({ durability }) => durability === "local");
-    const lacks = [this.about, ...this.#messages].some((item) => item?.missing_files); // files arrive without a change
+    // Files arrive without a change.
+    const lacks = [this.about, ...this.#messages].some((item) => item?.missing_files) || this.approvals.some(lacksValue);
     if (this.#erased || (!this.#moved && !waits && !lacks)) return;
     this.#moved = false;
     try {
@@ -122,22 +130,23 @@ export class Talk {
 
   async #load() {
     const look = ++this.#begun;
-    const [about, messages, unsent, { tools }] = await Promise.all([
+    const [about, messages, unsent, { tools }, approvals] = await Promise.all([
       this.#app.ask(this.#path, { missing: "mark", readable: true }),
       this.#read(),
       this.#app.ask(`${this.#path}/status`),
       this.#app.ask(`${this.#path}/tools`),
+      this.#cards.read(this.#session),
     ]);
     const disputed = await this.#readDisputed(about, messages);
     if (look < this.#shown) return; // a later look was answered first
     if (this.#erased) return;
     this.#shown = look;
     this.#keepFollowing(about.version);
-    Object.assign(this, { about, unsent, calls: tools });
+    Object.assign(this, { about, unsent, calls: tools, approvals });
     [this.#messages, this.#disputed] = [messages, disputed];
     for (const { id } of messages) this.#saying.delete(id);
     for (const name of this.#texts.keys()) if (!about.texts?.includes(name)) this.#texts.delete(name); // it was cleared
-    await Promise.all([...this.#texts.keys()].map((name) => this.#readText(name)));
+    await Promise.all([this.pins.look(messages), ...[...this.#texts.keys()].map((name) => this.#readText(name))]);
   }
 
   /** Reads the end of the conversation, or what stands around the message that was found. */
@@ -235,8 +244,11 @@ export class Talk {
       rights.label && labelEditor(about.labels, (patch) => this.#label(patch)),
       disputes(about).map((conflict) => drawConflict(conflict, (choice, text) => this.#choose(conflict, choice, text, rights))),
       this.#earlier && this.#app.button("Earlier messages", () => this.#back()),
+      (this.#earlier || this.#later) && this.pins.drawList(this.#messages, about.state),
+      this.#otherApprovals(),
       h("div", { role: "log", ariaLabel: "Messages", className: "talk" }, this.#lines(), this.#growing(), this.#waiting()),
       this.#later && h("button", { onclick: () => this.#newest() }, "To the newest messages"),
+      h("div", { key: "approvals" }, this.drawApprovals(({ status }) => status !== "closed")),
       about.texts?.map((name) =>
         fold(`text ${name}`, this.#texts.get(name) ?? "", () => this.#app.act(`text ${name}`, () => this.#readText(name), `Read the text ${name}`)),
       ),
@@ -279,6 +291,18 @@ export class Talk {
           ` not at the core yet, the oldest for ${span(since(unsent.since))}.`,
         ),
     ];
+  }
+
+  /** An open approval stands at the end of the conversation, and a closed one with its message. */
+  drawApprovals(chosen) {
+    return this.approvals.filter(chosen).map((approval) => this.#cards.draw(this.about, titleOf(this.about), approval));
+  }
+
+  /** The closed approvals whose messages are on another page, or were compacted. */
+  #otherApprovals() {
+    const shown = new Set(arrange(this.#messages).lines.map(({ id }) => id)),
+      cards = this.drawApprovals(({ status, message }) => status === "closed" && !shown.has(message));
+    return cards.length > 0 && h("details", { key: "other approvals" }, h("summary", {}, plural(cards.length, "other approval")), cards);
   }
 
   /** The messages, results of tools with their calls. */

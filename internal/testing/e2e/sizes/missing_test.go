@@ -132,12 +132,13 @@ func TestNoClientTakesAMissingValueForTheValue(t *testing.T) {
 	list := till.URL + e2etest.Sessions
 	e2etest.Call(t, "POST", list, object{"id": "s", "labels": object{"kind": "store"}, "context": object{"a": long("a")}}, 201, nil)
 	e2etest.Call(t, "POST", list+"/s/messages", object{"id": "m", "role": "user", "content": long("m")}, 201, nil)
+	e2etest.Call(t, "PUT", list+"/s/tools/c/approval", object{"tool": "print", "arguments": object{"text": long("c")}}, 200, nil)
 	redis(t, at[0], words("SET", "key", long("key")), words("RPUSH", "list", "short", long("list")))
 	e2etest.Call(t, "PATCH", list+"/key/context", object{"n": 1}, 200, nil) // else the Redis endpoint has the value in memory
 	e2etest.HideFiles(t, till.Dir)
 
 	for _, read := range []string{
-		"/s", "/s/messages/m", "/s/messages?missing=fail", "?missing=fail",
+		"/s", "/s/messages/m", "/s/messages?missing=fail", "?missing=fail", "/s/approvals",
 		// Released clients keep or save back what these requests give.
 		"/s/messages?tail=true&limit=100", "/s/messages?view=tree&limit=1000", "/s/messages?limit=1000&brief=true",
 		"/s/changes?since=&limit=500", "?label=kind%3Dstore&sort=name&limit=500", "/s/copy",
@@ -145,6 +146,9 @@ func TestNoClientTakesAMissingValueForTheValue(t *testing.T) {
 		if status, code := e2etest.Do(t, "GET", list+read, nil, nil); code != "file_away" {
 			t.Errorf("GET %s: %d %s, want file_away", read, status, code)
 		}
+	}
+	if got := e2etest.Page(t, list+"/s/approvals?missing=mark"); !large.HasPlaceholder([]byte(got)) {
+		t.Errorf("the approvals have no placeholder: %.500s", got)
 	}
 	for _, read := range [][]string{{"GET", "key"}, {"LRANGE", "list", "0", "-1"}, {"EVAL", "return redis.call('GET', KEYS[1])", "1", "key"}} {
 		if got := redis(t, at[0], read); !strings.Contains(got, "file_away") {
