@@ -161,7 +161,7 @@ func (a approver) approvesOnce() {
 	a.Eval(`{ const real = fetch; window.writes = []; window.fetch = (url, how) =>
 		((how?.method ?? "GET") !== "GET" && writes.push(url.split("/once/")[1] + " " + how.body), real(url, how)); 0 }`)
 	a.presses("Approve …")
-	a.sees(`Approve “refund” in “once” with {"account":9007199254740993,`, "This cannot be undone.")
+	a.sees(`Approve refund in “once” with {"account":9007199254740993,`, "This cannot be undone.")
 	a.is(`writes.length`, "0")
 	a.agrees()
 	a.sees("Approved by sue", "The agent has not acted on the decision yet.")
@@ -247,7 +247,7 @@ func (a approver) learnsOfColleague() {
 		a.sees("bob decided first, at edge-1. Your decision was not stored.", "Your reason: Fine by me.")
 		a.hasDecisions(c.id, c.verdict+" bob ")
 		if c.verdict == "refuse" {
-			a.sees(`was refused: `)
+			a.sees("“Approve refund” in other was refused: ")
 			browsertest.Keep(a.t, "-second", a.Picture())
 			a.Eval(`document.querySelector(".outbox button").click()`)
 		}

@@ -123,9 +123,9 @@ export class Approvals {
       form.querySelector("textarea")?.focus();
     };
     const button = (/** @type {string} */ text, /** @type {any} */ decision, className = "") => {
-      const what = `${text} ${approval.tool ? `“${approval.tool}”` : "the question"} in “${title}”`,
+      const what = `${text} ${approval.tool || "the question"}`,
         run = () => this.#decide(place, approval, what, decision, { reason, edited }),
-        confirm = `${what}${repeatArguments(decision.arguments ?? approval.arguments)}? This cannot be undone.`;
+        confirm = `${what} in “${title}”${repeatArguments(decision.arguments ?? approval.arguments)}? This cannot be undone.`;
       // With one key, no verdict can be given while another is pending.
       return h("span", { key: className }, this.#app.button(`${text} …`, run, { key: pathOf(place) + nameOf(approval), confirm, className }));
     };

@@ -134,7 +134,9 @@ function drawCall({ id, name, text = "{}" }, message, result, { calls, start, ap
   const open = calls.find((one) => one.id === id && one.message === message);
   let state = result?.failed ? "failed" : "done";
   if (open && !result) state = open.status === "claimed" ? `${open.by} runs it` : "waits for somebody to run it";
-  if (!result && approvals.some((one) => one.call === id && one.message === message && one.status === "waiting")) state = "waits for a decision";
+  const approval = approvals.find((one) => one.call === id && one.message === message);
+  if (!result && approval?.status === "waiting") state = "waits for a decision";
+  if (approval?.decision?.verdict === "refuse" && approval.outcome?.state !== "ran") state = "refused";
   return h(
     "details",
     { open: Boolean(start) && [message, result?.message.id].includes(start) },
