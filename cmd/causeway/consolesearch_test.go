@@ -88,7 +88,7 @@ func TestConsoleSearch(t *testing.T) {
 	o.sees("The search failed")
 	o.Eval(later)
 	want(`new Promise((done) => setTimeout(() => done(searches), 300))`, "0")
-	o.Eval(`window.answer = () => Response.json({ hits: [], complete: false, omitted: ["history_away"] }); 0`)
+	o.Eval(`window.answer = () => Response.json({ spaces: [], omitted: ["history_away"] }); 0`)
 	o.presses("Find")
 	o.sees("may be incomplete. Old messages are at the core.", "Nothing so far.")
 }

@@ -77,8 +77,8 @@ func (n *regionNode) closesRoutes(token string) {
 		Paths map[string]map[string]json.RawMessage
 	}
 	n.get("/openapi.json").is(200).into(&api)
-	open := []string{"/healthz", "/readyz", "/openapi.json", "/docs", "/v1/identity", "/v1/spaces", "/v1/waiting", "/v1/rollouts", "/v1/sessions", "/v1/export", "/v1/stream", "/mcp"}
-	bodies := map[string]string{"/v1/tokens": `{"subject":"bob","scope":"read:*"}`}
+	open := []string{"/healthz", "/readyz", "/openapi.json", "/docs", "/v1/identity", "/v1/spaces", "/v1/waiting", "/v1/rollouts", "/v1/sessions", "/v1/export", "/v1/search", "/v1/stream", "/mcp"}
+	bodies := map[string]string{"/v1/tokens": `{"subject":"bob","scope":"read:*"}`, "/v1/search": `{"query":"s","names":"all"}`}
 	parameter, refused := regexp.MustCompile(`\{\w+\}`), 0
 	for route, methods := range api.Paths {
 		path := parameter.ReplaceAllString(strings.ReplaceAll(route, "{space}", pinnedSpace), "s")

@@ -184,6 +184,8 @@ func (a *api) spaceRoutes() []route.Route {
 	return []route.Route{
 		{Method: http.MethodGet, Path: "/v1/spaces", Name: "list-spaces", Summary: "List the spaces that this node carries",
 			Query: []string{"label", "erased", "changed", "wait"}, Answer: spacesPage{}, Status: 200, Scope: access.ToEnter, Serve: a.spaces},
+		{Method: http.MethodPost, Path: "/v1/search", Name: "find-spaces", Summary: "Find the spaces that have words in a message, a name or a label",
+			Body: spaceSearch{}, Answer: spaceMatches{}, Status: 200, Scope: access.ToEnter, Serve: a.findSpaces},
 		{Method: http.MethodGet, Path: "/v1/waiting", Name: "list-waiting", Summary: "List the sessions that wait for a person, in all spaces, the oldest first",
 			Query: []string{"limit", "preview"}, Answer: waitingPage{}, Status: 200, Scope: access.ToEnter, Serve: a.listWaiting},
 	}

@@ -174,11 +174,7 @@ func (a *api) wants(ctx context.Context, s *listSearch, doc *session.Document, w
 			return found, false, gone(err)
 		}
 	}
-	about := []string{doc.ID}
-	for name, value := range doc.Labels {
-		about = append(about, name+"="+value)
-	}
-	if s.stand(strings.Join(about, "\n")) {
+	if s.stand(nameAndLabels(doc)) {
 		return found, true, nil
 	}
 	answer, err := a.svc.Search(ctx, doc.Space, search.Query{Words: s.words, Session: doc.ID, Limit: 1})
@@ -187,6 +183,15 @@ func (a *api) wants(ctx context.Context, s *listSearch, doc *session.Document, w
 	}
 	hit := &answer.Hits[0]
 	return foundMessage{Session: doc.ID, Message: hit.Message, Text: lineOf(hit)}, true, err
+}
+
+// nameAndLabels returns the name of a session and its labels, each on a line.
+func nameAndLabels(doc *session.Document) string {
+	about := []string{doc.ID}
+	for name, value := range doc.Labels {
+		about = append(about, name+"="+value)
+	}
+	return strings.Join(about, "\n")
 }
 
 // lineOf returns the line of a snippet that has its first match.

@@ -39,29 +39,43 @@ func (a *api) searchMessages(w http.ResponseWriter, r *http.Request, space, _ st
 	return exchange.Reply(w, http.StatusOK, &answer)
 }
 
-func readSearch(b []byte) (q search.Query, err error) {
-	const text, number, moment = "a string", "a whole number", "a time like 2030-01-31T12:00:00Z"
-	fields := map[string]struct {
-		into any
-		want string
-	}{
-		"query": {&q.Query, text}, "match": {&q.Match, text}, "order": {&q.Order, text}, "label": {&q.Label, text}, "session": {&q.Session, text},
-		"roles": {&q.Roles, "a list of strings"}, "except_roles": {&q.ExceptRoles, "a list of strings"},
-		"from": {&q.From, moment}, "until": {&q.Until, moment},
-		"around": {&q.Around, number}, "limit": {&q.Limit, number}, "after": {&q.After, text},
-	}
-	err = parse.Object(b, func(_ parse.Reader, name string, value []byte) error {
+// searchField is a field of a search's body.
+type searchField struct {
+	into any
+	want string
+}
+
+// What a field must be.
+const (
+	wantText   = "a string"
+	wantTexts  = "a list of strings"
+	wantNumber = "a whole number"
+	wantMoment = "a time like 2030-01-31T12:00:00Z"
+)
+
+func readSearchFields(b []byte, fields map[string]searchField) error {
+	return parse.Object(b, func(_ parse.Reader, name string, value []byte) error {
 		field, known := fields[name]
 		if !known {
 			return parse.UnknownField(name)
 		}
-		if (name == "label" || name == "session") && string(value) == `""` { // an unset variable must not widen a search
+		if (name == "label" || name == "session" || name == "space") && string(value) == `""` { // an unset variable must not widen a search
 			return parse.WrongType(name, "a string that is not empty")
 		}
 		if json.Unmarshal(value, field.into) != nil {
 			return parse.WrongType(name, field.want)
 		}
 		return nil
+	})
+}
+
+func readSearch(b []byte) (q search.Query, err error) {
+	err = readSearchFields(b, map[string]searchField{
+		"query": {&q.Query, wantText}, "match": {&q.Match, wantText}, "order": {&q.Order, wantText},
+		"label": {&q.Label, wantText}, "session": {&q.Session, wantText},
+		"roles": {&q.Roles, wantTexts}, "except_roles": {&q.ExceptRoles, wantTexts},
+		"from": {&q.From, wantMoment}, "until": {&q.Until, wantMoment},
+		"around": {&q.Around, wantNumber}, "limit": {&q.Limit, wantNumber}, "after": {&q.After, wantText},
 	})
 	if err != nil {
 		return q, err

@@ -29,150 +29,175 @@ function loosened(/** @type {string} */ text) {
   return [...new Set(words.flatMap((word) => [word, word.replace(/(?<=\p{L}{4})\p{L}{1,3}$/u, "")]))].join(" ");
 }
 
-const newestFirst = (a, b) => Date.parse(b.updated_at) - Date.parse(a.updated_at);
+const ranked = (about) => ({ ...about, rank: Date.parse(about.updated_at) });
 
-/** One search through several spaces. It asks the node only when a page is taken. */
+/**
+ * One search through one space or all. The node tells which spaces have a match, and how recent the first one is. A space
+ * is read only when that match is due, so the number of requests follows the rows that are shown.
+ */
 export class Search {
   /** @type {Set<string>} why text was not searched */
   omitted = new Set();
   /** Whether there are conversations whose names and labels were not compared. */
   older = false;
   #app;
-  #spaces;
+  #space;
   #asked;
   #filters;
   #list;
+  #matches = []; // of POST /v1/search
   #pages = this.#steps();
 
   /**
    * @param {{ client: import("./causeway.js").Client, ask: (path: string) => Promise<any> }} app
-   * @param {string[]} spaces
+   * @param {string | undefined} space undefined for all
    * @param {Record<string, string>} asked words, and the switches names, prompts and loose; without words, the label alone selects
    * @param {Record<string, string>} filters state, conflicts, pending, label, from and until
    * @param {(space: string, query: object) => Promise<any>} list reads a page of the list with these filters
    */
-  constructor(app, spaces, asked, filters, list) {
-    [this.#app, this.#spaces, this.#asked, this.#filters, this.#list] = [app, new Set(spaces), asked, filters, list];
+  constructor(app, space, asked, filters, list) {
+    [this.#app, this.#space, this.#asked, this.#filters, this.#list] = [app, space, asked, filters, list];
   }
 
   /** The next conversations. One may come a second time, with a hit. After an error the search is over. */
   async page() {
     const { value, done } = await this.#pages.next();
-    return { exact: false, ...value, next: !done };
+    return { sessions: [], ...value, next: !done };
   }
 
   async *#steps() {
-    const { words, names, loose } = this.#asked;
-    if (!words) {
-      yield* this.#listed({ label: this.#filters.label, preview: true });
-      return { sessions: [] };
+    yield* this.#findSpaces();
+    yield* this.#labelled();
+    yield* this.#wholeName();
+    yield* this.#named();
+    yield* this.#messages();
+    return {};
+  }
+
+  /** What both searches of the node take. */
+  get #query() {
+    const [{ label, from, until }, { words, loose, prompts }] = [this.#filters, this.#asked];
+    return {
+      query: words && loose ? loosened(words) : words,
+      match: loose ? "any" : "all",
+      order: loose ? "relevance" : "recent",
+      except_roles: prompts ? undefined : PROMPTS,
+      label,
+      from,
+      until,
+    };
+  }
+
+  async *#findSpaces() {
+    const names = this.#asked.names ? "all" : "latest",
+      body = { ...this.#query, space: this.#space, names: this.#asked.loose ? undefined : names };
+    for (let after; ; ) {
+      const { spaces, omitted = [], older = false, next } = await this.#app.client.call("POST", "/v1/search", { body: { ...body, after }, retries: true });
+      this.#matches.push(...spaces);
+      this.older ||= older;
+      for (const why of omitted) this.omitted.add(why);
+      for (const { space, failed } of spaces) if (failed) this.#leaveOut(space, new Error(failed));
+      if (!next) return;
+      after = next;
+      yield {};
     }
-    let found = 0;
-    if (/^[\w.:/-]+=/.test(words)) found += yield* this.#listed({ label: words, preview: true });
-    if (names) found += yield* this.#listed({ words });
-    else if (!loose) found += yield* this.#latest();
-    found += yield* this.#messages();
-    return { sessions: found || !this.older ? [] : await this.#each((space) => this.#wholeName(space)) };
+  }
+
+  /** Names a space that has failed. A search of that space alone fails as a whole. */
+  #leaveOut(space, error) {
+    if (this.#space) throw error;
+    this.#matches = this.#matches.filter((match) => match.space !== space);
+    this.omitted.add(`The space ${space} was not searched: ${error.message}.`);
   }
 
   /**
-   * Joins the lists that read gives for the spaces. A space that fails is named and left out, unless it is the last one.
-   * @param {(space: string) => Promise<any[]>} read
+   * Merges what the spaces have, the highest rank first. It yields after each round of requests, also if nothing is due.
+   * @param {(match: any) => number} first gives the rank of a space's first item, or NaN if it has none
+   * @param {(space: string, after?: string) => Promise<{ items: any[], next?: string }>} read gives a page of ranked items
    */
-  async #each(read) {
-    const spaces = [...this.#spaces],
-      lists = [];
-    const attempt = (space) =>
-      read(space).catch((error) => {
-        this.#spaces.delete(space);
-        if (!this.#spaces.size) {
-          this.omitted.clear();
-          throw error;
-        }
-        this.omitted.add(`The space ${space} was not searched: ${error.message}.`);
+  async *#merged(first, read) {
+    /** @type {any[]} items, and in place of each page that is not read yet, its space and where it begins */
+    const queue = this.#matches.map((match) => ({ unread: match.space, rank: first(match) })).filter(({ rank }) => !isNaN(rank));
+    const sort = () => queue.sort((a, b) => b.rank - a.rank);
+    const readPage = async ({ unread, after, rank }) => {
+      try {
+        const { items, next } = await read(unread, after);
+        return next ? [...items, { unread, after: next, rank: Math.min(rank, ...items.map((item) => item.rank)) }] : items;
+      } catch (error) {
+        this.#leaveOut(unread, error);
         return [];
-      });
-    while (spaces.length) lists.push(...(await Promise.all(spaces.splice(0, AT_ONCE).map(attempt))));
-    return lists.flat();
-  }
-
-  /** Whether a conversation has all words in its name and labels. */
-  #isNamed({ id, labels }) {
-    const text = fold([id, ...Object.entries(labels).map((pair) => pair.join("="))].join("\n"));
-    return wordsOf(fold(this.#asked.words)).every((word) => text.includes(word));
-  }
-
-  /** Yields all that the node lists by name or label, and returns their number. Its hits in messages may be prompts. */
-  async *#listed(query) {
-    const after = new Map([...this.#spaces].map((space) => [space, ""]));
-    let found = 0;
-    while (after.size) {
-      let exact = Boolean(query.label && this.#asked.words);
-      const sessions = await this.#each(async (space) => {
-        const from = after.get(space);
-        if (!after.delete(space)) return [];
-        const page = await this.#list(space, { ...query, after: from });
-        if (page.next) after.set(space, page.next);
-        exact ||= page.exact;
-        return page.sessions.filter((one) => query.label || this.#isNamed(one));
-      });
-      found += sessions.length;
-      yield { sessions: sessions.sort(newestFirst), exact };
-    }
-    return found;
-  }
-
-  /** Yields the latest conversations that match by name or label, and returns their number. A whole name comes first. */
-  async *#latest() {
-    const named = await this.#each(async (space) => {
-      const { sessions, next } = await this.#list(space, { limit: LATEST });
-      this.older ||= Boolean(next);
-      return sessions.filter((one) => this.#isNamed(one));
-    });
-    const whole = ({ id }) => Number(id === this.#asked.words);
-    named.sort((a, b) => whole(b) - whole(a) || newestFirst(a, b));
-    for (let at = 0; at < named.length; at += LATEST) yield { sessions: named.slice(at, at + LATEST) };
-    return named.length;
-  }
-
-  /** The conversation that a single word names, however old it is. */
-  async #wholeName(space) {
-    if (/\s/.test(this.#asked.words)) return [];
-    const about = await this.#document(space, this.#asked.words, [...GONE, "bad_name", "session_away"]);
-    const at = Date.parse(about?.updated_at);
-    return !about || at < Date.parse(this.#filters.from) || at > Date.parse(this.#filters.until) ? [] : [about];
-  }
-
-  /** Yields the conversations with hits, the newest or, in a looser search, the best first. Returns their number. */
-  async *#messages() {
-    const { loose } = this.#asked,
-      after = new Map([...this.#spaces].map((space) => [space, undefined])), // of the spaces that have more hits
-      seen = new Set(),
-      queue = [];
-    const refill = async (space) => {
-      const from = after.get(space);
-      if (queue.some((hit) => hit.space === space) || !after.delete(space)) return [];
-      const { hits, next } = await this.#search({ space, after: from, limit: HITS, order: loose ? "relevance" : "recent" });
-      if (next) after.set(space, next);
-      return hits.map(({ session: id, at, score }) => ({ space, id, rank: loose ? score : Date.parse(at) }));
-    };
-    let found = 0;
-    while (after.size || queue.length) {
-      for (const hit of await this.#each(refill)) {
-        if (!seen.has(linkTo(hit))) queue.push(hit);
-        seen.add(linkTo(hit));
       }
-      const first = queue.sort((a, b) => b.rank - a.rank).splice(0, AT_ONCE);
-      const sessions = (await Promise.all(first.map((hit) => this.#withBestHit(hit)))).flat();
-      found += sessions.length;
+    };
+    while (sort().length) {
+      const pages = await Promise.all(queue.splice(0, AT_ONCE).map((entry) => (entry.unread ? readPage(entry) : entry)));
+      queue.unshift(...pages.flat());
+      const due = [];
+      for (sort(); due.length < AT_ONCE && queue.length && !queue[0].unread; ) due.push(queue.shift());
+      yield due;
+    }
+  }
+
+  /** Yields the conversations that have the words as a whole label, or without words the label of the filter. */
+  async *#labelled() {
+    const { words } = this.#asked;
+    const read = async (space, after) => {
+      const { sessions, next } = await this.#list(space, { label: words || this.#filters.label, preview: true, after });
+      return { items: sessions.map(ranked), next };
+    };
+    let found = false;
+    for await (const sessions of this.#merged((match) => Date.parse(match.labelled_at), read)) {
+      found ||= sessions.length > 0;
       yield { sessions };
     }
-    return found;
+    if (words && found) yield { exact: true };
+  }
+
+  /** Yields the conversations whose whole name was asked for, however old they are. */
+  async *#wholeName() {
+    const read = async (space) => {
+      const about = await this.#document(space, this.#asked.words);
+      return { items: about ? [ranked(about)] : [] };
+    };
+    for await (const sessions of this.#merged((match) => Date.parse(match.exact_at), read)) yield { sessions };
+  }
+
+  /** Yields the conversations that have all words in their name and labels: the latest of each space, or all. */
+  async *#named() {
+    const { words, names } = this.#asked;
+    const isNamed = ({ id, labels }) => {
+      const text = fold([id, ...Object.entries(labels).map((pair) => pair.join("="))].join("\n"));
+      return wordsOf(fold(words)).every((word) => text.includes(word));
+    };
+    const read = async (space, after) => {
+      const { sessions, next } = await this.#list(space, names ? { words, after } : { limit: LATEST });
+      this.older ||= !names && Boolean(next);
+      return { items: sessions.filter(isNamed).map(ranked), next: names && next }; // the node's hits in messages may be prompts
+    };
+    for await (const sessions of this.#merged((match) => Date.parse(match.named_at), read)) yield { sessions };
+  }
+
+  /** Yields the conversations with hits, the newest or, in a looser search, the best first. */
+  async *#messages() {
+    const rankOf = (at, score = 0) => (this.#asked.loose ? score : Date.parse(at)),
+      seen = new Set();
+    const first = ({ hit_at: at, score, unfinished }) => (at ? rankOf(at, score) : unfinished ? 0 : NaN);
+    const read = async (space, after) => {
+      const { hits, next } = await this.#search({ space, after, limit: HITS });
+      const items = [];
+      for (const { session: id, at, score } of hits) {
+        if (!seen.has(linkTo({ space, id }))) items.push({ space, id, rank: rankOf(at, score) });
+        seen.add(linkTo({ space, id }));
+      }
+      return { items, next };
+    };
+    for await (const hits of this.#merged(first, read)) {
+      yield { sessions: (await Promise.all(hits.map((hit) => this.#withBestHit(hit)))).flat() };
+    }
   }
 
   /** Reads the hit after the conversation, so that a redaction of the quoted text always changes the row's version. */
   async #withBestHit({ space, id }) {
-    const about = await this.#document(space, id, GONE);
+    const about = await this.#document(space, id);
     if (!about) return [];
     const { hits } = await this.#search({ space, session: id, order: "relevance", limit: 1 });
     return hits.map((found) => ({ ...about, found }));
@@ -180,15 +205,8 @@ export class Search {
 
   /** @param {import("./causeway.js").SearchOptions} options */
   async #search(options) {
-    const [{ label, from, until }, { words, loose, prompts }] = [this.#filters, this.#asked];
-    const page = await this.#app.client.search(loose ? loosened(words) : words, {
-      match: loose ? "any" : "all",
-      except_roles: prompts ? undefined : PROMPTS,
-      label,
-      from,
-      until,
-      ...options,
-    });
+    const { query, ...fields } = this.#query;
+    const page = await this.#app.client.search(query, /** @type {object} */ ({ ...fields, ...options }));
     for (const why of page.omitted ?? []) if (why !== "budget" || !page.next) this.omitted.add(why);
     return page;
   }
@@ -197,9 +215,8 @@ export class Search {
    * Reads a conversation, if it passes the filters that the search of messages does not have.
    * @param {string} space
    * @param {string} id
-   * @param {string[]} absent the codes that mean that there is none
    */
-  async #document(space, id, absent) {
+  async #document(space, id) {
     const { state, conflicts, pending } = this.#filters,
       path = `spaces/${encodeURIComponent(space)}/sessions/${encodeURIComponent(id)}`;
     try {
@@ -207,7 +224,7 @@ export class Search {
       if ((state && about.state !== state) || (conflicts && !about.conflicts.length)) return undefined;
       return !pending || (await this.#app.ask(`${path}/status`)).backlog ? about : undefined;
     } catch (error) {
-      if (absent.includes(error.code ?? error.cause?.code)) return undefined;
+      if (GONE.includes(error.code ?? error.cause?.code)) return undefined;
       throw error;
     }
   }

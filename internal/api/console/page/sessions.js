@@ -13,8 +13,14 @@ const ROUNDS = 20; // calls of one search, each of which looks at a bounded part
 const COSTLY_EVERY = 30000; // ms after which a long list is read again, or the results of a search are checked
 const DAY = 86400000;
 const MEMORY = ["langgraph-memory", "langgraph-store"]; // the label "kind" of the namespaces of a LangGraph store
+const FEEDS = "causeway~feeds"; // the space in which feeds of all spaces keep their positions
+const MENU = 20; // spaces that a menu shows; among more, people type the name
 const states = { "": "any state", initialized: "new", active: "active", paused: "paused", ended: "ended" };
 const periods = { "": "any time", 1: "last 24 hours", 7: "last 7 days", 30: "last 30 days" };
+
+/** Whether a session belongs to a rollout or has the position of a feed, as service.HoldsOwnState decides at the node. */
+const holdsOwnState = ({ space, id, labels: { kind } }) =>
+  space === FEEDS || /^rollout:|^updates:.*:v[0-9a-f]{12}(-|$)/.test(id) || (id.startsWith("feed ") && kind === "feed");
 
 export class Sessions {
   title = "Conversations";
@@ -41,7 +47,7 @@ export class Sessions {
 
   /** Reads the first page. A token that cannot read the default space gets the first space that it can read. */
   async #open() {
-    this.#spaces = (await this.#app.ask("spaces")).spaces;
+    this.#spaces = (await this.#app.ask("spaces")).spaces.filter((space) => space !== FEEDS);
     if (!this.#asked.space && !this.#spaces.includes(this.#space)) this.#space = this.#spaces[0] ?? this.#space;
     this.#app.list = this.#address;
     if (!this.#list && !this.#searching) await this.#more([], ""); // another look may have been faster
@@ -84,22 +90,23 @@ export class Sessions {
     if (this.#isNarrow(space)) return { sessions: [] };
     const page = await this.#app.ask(`spaces/${encodeURIComponent(space)}/sessions`, { limit: PAGE, readable: true, ...this.#filters(), ...query });
     const sessions = page.sessions.map((one) => ({ ...one, preview: page.previews?.find(({ session }) => session === one.id) }));
-    return { sessions, next: page.next, exact: page.exact };
+    return { sessions, next: page.next };
   }
 
   async #page(after) {
     if (this.#isSearch && !after) {
-      const spaces = this.#everywhere ? this.#spaces : [this.#space];
-      this.#search = new Search(this.#app, spaces, this.#asked, this.#filters(), (space, query) => this.#listed(space, query));
+      const only = this.#everywhere ? undefined : this.#space;
+      this.#search = new Search(this.#app, only, this.#asked, this.#filters(), (space, query) => this.#listed(space, query));
     }
     const { sessions, next, exact } = await (this.#search?.page() ?? this.#listed(this.#space, { after, preview: true }));
     const wanted = sessions
+      .filter((one) => !holdsOwnState(one))
       .filter((one) => this.#asked.memories || !MEMORY.includes(one.labels.kind))
       .filter((one) => !this.#fallback || one.labels[this.#fallback] === "yes"); // the words may be another label, or a name
     return { sessions: wanted, next, exact };
   }
 
-  /** Adds what follows to a list, until a page is full, a name or label has matched exactly, or the end is reached. */
+  /** Adds what follows to a list, until a page is full, the exact matches of a label have ended, or the end is reached. */
   async #more(list, after) {
     this.#searching = true;
     if (!after) [this.#calls, this.#readAt, this.#failure] = [0, Date.now(), ""];
@@ -115,7 +122,7 @@ export class Sessions {
         }
         [this.#list, this.#next, after] = [list, next, next];
         this.#calls++;
-        if (!next || (exact && sessions.length)) break;
+        if (!next || exact) break;
         this.#app.draw();
       }
     } catch (error) {
@@ -207,7 +214,9 @@ export class Sessions {
         value: asked.words ?? "",
       }),
       h("button", {}, "Find"),
+      this.#spaces.length > MENU && this.#spaceField(asked.space, submit),
       this.#spaces.length > 1 &&
+        this.#spaces.length <= MENU &&
         choice(
           "space",
           { ...(this.#isSearch && { "": "all spaces" }), ...Object.fromEntries(this.#spaces.map((name) => [name, name])) },
@@ -231,6 +240,28 @@ export class Sessions {
     );
   }
 
+  /** The choice among many spaces. The browser suggests those that contain what was typed, and refuses other names. */
+  #spaceField(value, submit) {
+    const check = ({ target }) => target.setCustomValidity(!target.value || this.#spaces.includes(target.value) ? "" : "Choose a space of the list.");
+    return h(
+      "label",
+      { key: "space" },
+      "space ",
+      h("input", {
+        name: "space",
+        value,
+        placeholder: this.#isSearch ? "all spaces" : "its name",
+        autocomplete: "off",
+        spellcheck: false,
+        onfocus: ({ target }) => target.select(),
+        oninput: check,
+        onchange: (event) => event.target.reportValidity() && submit(event),
+        list: "spaces",
+      }),
+      h("datalist", { id: "spaces" }, this.#spaces.map((name) => h("option", { value: name }))),
+    );
+  }
+
   /** What a search by words has left out. */
   #gaps() {
     const omitted = [...(this.#search?.omitted ?? [])];
@@ -251,7 +282,7 @@ export class Sessions {
   /** What stands in place of an empty list. */
   #nothing() {
     const { words, loose } = this.#asked;
-    if (!words && this.#isNarrow(this.#space)) return h("p", {}, "Your token cannot list this space. Search for words of a message.");
+    if (!words && this.#isNarrow(this.#space)) return h("p", {}, "Your token cannot list this space. Search for the whole name of a conversation, or for words of a message.");
     return h(
       "p",
       { role: "status" },

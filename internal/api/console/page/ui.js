@@ -73,7 +73,7 @@ function dress(element, next) {
     if (name === "key" || name === "markdown" || next.props[name] === before[name]) continue;
     const value = harmless(name, next.props[name]);
     if (value === undefined && (svg || addresses.has(name) || !(name in element))) element.removeAttribute(name);
-    else if (!svg && name in element) element[name] = value ?? (name.startsWith("on") ? null : "");
+    else if (!svg && name in element && name !== "list") element[name] = value ?? (name.startsWith("on") ? null : "");
     else element.setAttribute(name, value);
   }
   if (next.props.markdown === undefined) fill(element, next.children);

@@ -12,6 +12,7 @@ open-session {"id": "hello", "labels": {"shop": "42"}, "ttl": "720h"}
 write-together {"writes": [{"session": "hello", "type": "append", "body": {"role": "user", "content": "Hi"}}]}
 list-sessions ?state=active&label=shop=42&limit=10
 search-messages {"query": "parcel", "label": "shop=42", "around": 1}
+find-spaces {"query": "parcel", "names": "latest"}
 import-session {"messages": []}
 move-session {"to": "active"}
 add-labels {"shop": "42", "desk": "parcels"}
