@@ -226,6 +226,8 @@ func runsNothingOfOthers(t *testing.T) {
 func tellsOfFailure(t *testing.T) {
 	page := written(t, fakeRun(fakePlan(1, 2, time.Minute), 1, 40))
 	page = strings.Replace(page, `"lanes":[`, `"lanes":[null,`, 1)
+	// The error is wanted here, so a handler keeps it from the browser's log.
+	page = strings.Replace(unguarded(t, page), "<script", `<script>addEventListener("error", (e) => e.preventDefault())</script><script`, 1)
 	if got := noted(t, browse(t, page, "--dump-dom"), "state"); got != "failed" {
 		t.Errorf("the page with broken data is %q, want failed", got)
 	}
