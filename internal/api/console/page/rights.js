@@ -28,6 +28,9 @@ export function rightsOf({ root, subject, scope = subject ? "" : root ? "status 
     .map(([, level, , sessions]) => ({ level, sessions }));
   const has = (/** @type {string} */ right, name = "") =>
     grants.some(({ level, sessions }) => levels.indexOf(level) >= levels.indexOf(right) && (!sessions || (name !== "" && matches(sessions, name))));
+  const own = /^(rollout:|updates:(?=.*:v[0-9a-f]{12}))/.exec(session)?.[0], // the session belongs to a rollout, so it can only be erased
+    ownsIt = !say && grants.some(({ level, sessions }) => level === "erase" && (!sessions || sessions.startsWith(own)));
+  const write = !own && has("write", session);
   return {
     admin,
     status: admin || words.includes("status"),
@@ -35,12 +38,12 @@ export function rightsOf({ root, subject, scope = subject ? "" : root ? "status 
     readRollouts: grants.some(({ sessions }) => !sessions || sessions.startsWith("rollout:")),
     read: has("read", session),
     list: has("read"),
-    write: has("write", session),
-    reply: has("write", session) && (!say || say.includes("assistant")),
-    pin: has("write", session) && (!say || say.includes("system")),
-    label: has("erase", session) || (has("write") && !say),
+    write,
+    reply: write && (!say || say.includes("assistant")),
+    label: !own && (has("erase", session) || (has("write") && !say)),
+    pin: write && (!say || say.includes("system")),
     steer: !say && grants.some(({ level, sessions }) => level !== "read" && (!sessions || (sessions.startsWith("rollout:") && matches(sessions, session)))),
-    erase: has("erase", session),
+    erase: has("erase", session) && (!own || ownsIt),
     reports: has("erase"),
     eraseByLabel: has("erase") && !say,
   };
