@@ -8,6 +8,9 @@ import { h, linkTo } from "./ui.js";
 /** Writes in the queue that has no person in its name. Their author is unknown, so no client sends them. */
 const UNOWNED = /^(refused\/)?causeway-console:/;
 
+/** The part of a refusal that names one write of a batch. To a person, the batch is one action. */
+const PLACE_IN_BATCH = /: write \d+/;
+
 /** @param {{ space: string, session: string }} write */
 const conversationOf = ({ space, session }) => ({ space, id: session });
 
@@ -93,7 +96,7 @@ export class Outbox {
     return h(
       "div",
       { key: write.key, className: "card bad" },
-      h("p", { role: "alert" }, named(write), " was refused: ", reasonOf(problem)),
+      h("p", { role: "alert" }, named(write), " was refused: ", reasonOf(problem).replace(PLACE_IN_BATCH, "")),
       write.text && h("p", { className: "words" }, write.text),
       this.#buttons(write, write.type === "reply" && write.text, discard),
     );
