@@ -158,7 +158,7 @@ func TestDeskRights(t *testing.T) {
 		{"write:sh*", "assistant", "Find", "Take over,Send"},
 		{"write:shop", "", "Find", "Take over,Set label,Send"},
 		{"read:shop erase:shop/%C3%B6@x%20%28*", "", "Find", "Take over,Erase …,Set label,Send"},
-		{"erase:shop", "", "Find,Erase …", "Take over,Erase …,Set label,Send"},
+		{"erase:shop", "", "Find", "Take over,Erase …,Set label,Send"},
 	} {
 		o.Eval(fmt.Sprintf("location.hash = 'token=%s'", tokenOf(t, own, c.scope, func(claims *token.Claims) {
 			if c.say != "" {
