@@ -5,6 +5,7 @@ import { h, moment, plural } from "./ui.js";
 const [WIDTH, HEIGHT] = [640, 90]; // of a timeline, in pixels
 const SHOWN = 6; // versions in it
 const LISTED = 20; // rollouts on a page
+const MOST_CHANGES = 1000; // that are read of a rollout's history
 
 /** The filters of a rollout's edges. Each gives the values under which an edge is counted, from the node's fields. */
 const FILTERS = {
@@ -78,7 +79,7 @@ export class Rollout {
     const { space, name } = this.#named;
     const one = await this.#app.ask(pathOf(this.#named));
     const history = `spaces/${encodeURIComponent(space)}/sessions/${encodeURIComponent(`rollout:${name}`)}/changes`;
-    const { changes = [] } = this.#filters.length ? {} : await this.#app.ask(history, { limit: 1000 });
+    const { changes = [] } = this.#filters.length ? {} : await this.#app.ask(history, { limit: MOST_CHANGES });
     const lacking = new Map(one.versions.flatMap(({ id, behind = [] }) => behind.map((node) => [node, id])));
     const hasShare = one.versions[0]?.share > 0; // a version that was taken back has none
     const edges = (one.edges ?? []).map((edge) => ({ ...edge, standing: hasShare && edge.standing, lacks: lacking.get(edge.node) }));
@@ -189,6 +190,7 @@ function edgeItem(app, { node, summary, trouble, unheard }) {
 
 /** The share of each version over time: a line that climbs in steps, and falls where the version was taken back. */
 function timeline(changes) {
+  if (changes.length >= MOST_CHANGES) return h("p", { className: "soft" }, "The history of this rollout is too long to be drawn.");
   const lines = new Map();
   for (const { type, at, message, context } of changes) {
     const time = Date.parse(at);
