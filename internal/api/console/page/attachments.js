@@ -1,5 +1,5 @@
 // The files of a conversation. A picture is shown at once. Another file may be large, so it is fetched only to be saved.
-import { h, plain } from "./ui.js";
+import { h, plain, save } from "./ui.js";
 
 const RETRY = 5000; // ms until a picture that did not come is asked for again
 const TALLEST = 320; // pixels of a picture in the conversation
@@ -8,7 +8,6 @@ export class Attachments {
   #app;
   #session;
   #pictures = new Map(); // address and size by id; undefined while a picture is fetched, or if the browser cannot show it
-  #addresses = []; // of all that was fetched
   #stop = new AbortController();
 
   /** @param {any} app @param {import("./causeway.js").Session} session */
@@ -18,8 +17,8 @@ export class Attachments {
 
   close() {
     this.#stop.abort();
+    for (const picture of this.#pictures.values()) if (picture) URL.revokeObjectURL(picture.src);
     this.#pictures.clear();
-    for (const address of this.#addresses.splice(0)) URL.revokeObjectURL(address);
   }
 
   /**
@@ -31,21 +30,14 @@ export class Attachments {
     if (missing.includes(id)) return h("p", { className: "soft" }, `${name}: has not come to this node yet`);
     if (media?.startsWith("image/") && !this.#pictures.has(id)) this.#show(id);
     const picture = this.#pictures.get(id);
-    const save = this.#app.button(`Save ${plain(name)}`, () => this.#save(id, name), { key: `save ${id}` });
+    const button = this.#app.button(`Save ${plain(name)}`, async () => save(await this.#fetch(id), name), { key: `save ${id}` });
     const image = picture && h("img", { key: "picture", alt: name, src: picture.src, width: picture.width, height: picture.height });
-    return h("p", { className: "file" }, image, save);
+    return h("p", { className: "file" }, image, button);
   }
 
   /** @param {string} id */
   #fetch(id) {
     return this.#session.file(id, { signal: this.#stop.signal });
-  }
-
-  /** @param {Blob} file */
-  #addressOf(file) {
-    const address = URL.createObjectURL(file);
-    this.#addresses.push(address);
-    return address;
   }
 
   /** Draws a picture once its size is known, so the page does not jump. After a failure the button stays, and tells the reason. @param {string} id */
@@ -58,18 +50,12 @@ export class Attachments {
         [width, height] = [Math.ceil(bitmap.width * scale), Math.ceil(bitmap.height * scale)];
       bitmap.close();
       if (this.#stop.signal.aborted) return;
-      this.#pictures.set(id, { src: this.#addressOf(file), width, height });
+      this.#pictures.set(id, { src: URL.createObjectURL(file), width, height });
     } catch (error) {
       const unreadable = error.name === "InvalidStateError";
       if (!unreadable) setTimeout(() => this.#pictures.delete(id), RETRY); // at once, each drawing would ask again
       return;
     }
     this.#app.draw();
-  }
-
-  /** @param {string} id @param {string} name */
-  async #save(id, name) {
-    const href = this.#pictures.get(id)?.src ?? this.#addressOf(await this.#fetch(id));
-    Object.assign(document.createElement("a"), { href, download: name }).click();
   }
 }

@@ -1,5 +1,5 @@
 // The reports on erasures by label, in the node's words, and the list that leads to them.
-import { h, linkToPerson, moment, plural, typedLabel } from "./ui.js";
+import { h, linkToPerson, moment, plural, save, typedLabel } from "./ui.js";
 
 const PAGE = 10; // erasures that are added to the list at a time
 const MOST = 1000; // that the node lists
@@ -93,13 +93,6 @@ export const sentence = (phrase) => `${phrase[0].toUpperCase()}${phrase.slice(1)
 
 /** A list under a title, or nothing. @param {string} title @param {unknown[]} list */
 export const notes = (title, list) => list.length > 0 && [h("p", {}, `${title}:`), h("ul", {}, list.map((note) => h("li", {}, note)))];
-
-/** Has the browser store a file. @param {Blob} blob @param {string} name */
-export function save(blob, name) {
-  const link = Object.assign(document.createElement("a"), { href: URL.createObjectURL(blob), download: name });
-  link.click();
-  setTimeout(() => URL.revokeObjectURL(link.href), 60000); // the browser reads the blob after the click
-}
 
 /** One report, by the hash of its label. */
 export class Erasure {

@@ -1,6 +1,6 @@
 // A person, known by a label: her conversations in all spaces, their export, their erasure, and its report.
-import { linkToEdge, notes, Report, save, sentence } from "./erasures.js";
-import { h, linkTo, linkToPerson, moment, plural, typedLabel } from "./ui.js";
+import { linkToEdge, notes, Report, sentence } from "./erasures.js";
+import { h, linkTo, linkToPerson, moment, plural, save, typedLabel } from "./ui.js";
 
 const PAGE = 200; // conversations that are added to the list at a time
 const PATIENCE = 60000; // ms for which an export or an erasure is tried

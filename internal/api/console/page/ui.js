@@ -99,6 +99,13 @@ function harmless(name, value) {
   return typeof value === "object" ? plain(value) : value;
 }
 
+/** Has the browser store a file. @param {Blob} blob @param {string} name */
+export function save(blob, name) {
+  const link = Object.assign(document.createElement("a"), { href: URL.createObjectURL(blob), download: name });
+  link.click();
+  setTimeout(() => URL.revokeObjectURL(link.href), 60000); // the browser reads the blob after the click
+}
+
 export const plural = (n, one, more = one + "s") => `${n.toLocaleString("en")} ${n === 1 ? one : more}`;
 
 /** A number of seconds, in the unit that fits. */
