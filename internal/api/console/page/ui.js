@@ -143,6 +143,7 @@ export const nodeOf = (origin) => origin?.split("~")[0];
 export const labels = (all, linked = false) =>
   Object.entries(all)
     .filter((pair) => !/^waiting\.(handoff|approval|failed)=yes$/.test(pair.join("=")))
+    .filter(([name]) => linked || name !== "title") // the row of a list begins with the whole title
     .map(([name, value]) => fallbackLabel(all, name) ?? label(name, value, linked && name !== "title"));
 
 const label = (/** @type {string} */ name, /** @type {string} */ value, /** @type {boolean} */ linked) =>
