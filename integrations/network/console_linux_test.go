@@ -48,7 +48,7 @@ func TestConsoleOverHTTPS(t *testing.T) {
 		}
 		page.Go("https://" + c.name + ":7001/")
 		enter("input[name=token]", token)
-		sees("No edge has been here yet.")
+		sees("Disk of core")
 
 		page.Eval(fmt.Sprintf(`import("./causeway.js").then(async ({ Client }) => {
 			const customer = new Client({ nodes: [location.origin], token: %q });
