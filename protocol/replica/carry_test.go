@@ -213,3 +213,34 @@ func TestConcurrentLateValuesStayAConflict(t *testing.T) {
 		}
 	}
 }
+
+// Two cut-off sites take one request, and each carries its own try. Other requests count, whatever they add.
+func TestCarriedRetryCountsOnce(t *testing.T) {
+	t.Parallel()
+	add := session.AdjustContext{Changes: []session.Adjustment{{Kind: session.CounterAdd, Path: "/n", By: 1}}}
+	for _, seesCopy := range []bool{false, true} {
+		a, b, c := newOldPeer(t, "a~1"), newOldPeer(t, "b~1"), newOldPeer(t, "c~1")
+		a.must("s", session.OpenSession{}, "")
+		for i, p := range []*peer{b, c} {
+			p.pull(a, 100)
+			for _, key := range []string{"retried", fmt.Sprint("own", i), ""} {
+				p.must("s", add, key)
+			}
+		}
+		a.must("s", session.ClearSession{}, "")
+		b.pull(a, 100)
+		b.carry()
+		if seesCopy {
+			c.pull(b, 100)
+		}
+		c.pull(a, 100)
+		c.carry()
+		b.pull(c, 100)
+		c.pull(b, 100)
+		for _, p := range []*peer{b, c} {
+			if got := p.content("s"); !slices.Equal(got, []string{`{"n":5} conflicts=0`}) {
+				t.Errorf("the second site sees the first copy: %t; got %v, want 5 additions", seesCopy, got)
+			}
+		}
+	}
+}

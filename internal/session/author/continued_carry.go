@@ -250,15 +250,27 @@ func (c *carrying) take(op *session.Op, last string) (string, error) {
 
 // add adds the change that an op made, unless the target has it.
 func (c *carrying) add(op *session.Op, change session.CopiedChange) error {
-	known, err := c.m.HasKey(c.tx, c.space, c.to, session.ImportedPrefix+change.Op)
-	if err != nil || known {
-		return err
+	for _, name := range copyNames(op, change.Op) {
+		known, err := c.m.HasKey(c.tx, c.space, c.to, session.ImportedPrefix+name)
+		if err != nil || known {
+			return err
+		}
+		change.Op = name
 	}
 	c.do.Changes = append(c.do.Changes, change)
 	for _, text := range op.JSON() {
 		c.bytes += len(text)
 	}
 	return nil
+}
+
+// copyNames returns the names under which the target may have the copy of an op. A new copy gets the last one.
+// The tries of one request to adjust share that name, so an addition counts once even if two nodes carry it.
+func copyNames(op *session.Op, own string) []string {
+	if _, adjusts := op.Body.(session.Adjust); !adjusts || op.Key == "" || op.Imported {
+		return []string{own}
+	}
+	return []string{own, session.KeyedID(op.Session, op.Key+string(op.Request[:]), op.KeyIndex)}
 }
 
 // claim returns the copy of a claim, or nil if this node does not carry it. The claim of a call goes with the call's
