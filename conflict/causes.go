@@ -133,7 +133,26 @@ func (c *causeIndex) knownBlocker(i int) int {
 }
 
 // chooseInCycle returns the first message that waits only for hearsay, or else the first one.
+//
+// If no retry explains the cycle, a version covers a message that was written after it, as when a node reuses numbers
+// after a memory snapshot. Then the earliest message counts as the first, so that this version gives way.
 func (c *causeIndex) chooseInCycle(cycle []int) int {
+	byRetry := c.restsOnRetry(cycle)
 	slices.Sort(cycle)
+	if !byRetry {
+		slices.SortStableFunc(cycle, func(i, j int) int { return c.messages[i].Stamp.Compare(c.messages[j].Stamp) })
+	}
 	return cycle[max(slices.IndexFunc(cycle, func(i int) bool { return c.knownBlocker(i) < 0 }), 0)]
+}
+
+// restsOnRetry reports whether a message of the cycle waits for a retried one whose shown put its node had not seen.
+// Each message of the cycle waits for the next.
+func (c *causeIndex) restsOnRetry(cycle []int) bool {
+	for k, i := range cycle {
+		puts := c.messages[cycle[(k+1)%len(cycle)]].Puts
+		if len(puts) > 1 && !c.messages[i].Seen.Covers(puts[0]) {
+			return true
+		}
+	}
+	return false
 }
