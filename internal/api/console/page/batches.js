@@ -8,16 +8,24 @@ import { randomKey } from "./outbox.js";
 
 const MOST_LABELS = 64;
 const HANDOFF = "waiting.handoff";
+const FAILED = "waiting.failed";
 
 /** Changes entries of one object of the context. @param {string} object @param {[string, object | null][]} entries @returns {Part[]} */
 const patch = (object, entries) => (entries.length ? [{ type: "patch", body: { [object]: Object.fromEntries(entries) } }] : []);
 
-/** Always removes the labels, because a takeover that waits in the queue may set one. @param {SessionDocument} about @param {string} content */
+/**
+ * Always removes the label of a handoff, because a takeover that waits in the queue may set it. The label of a failure
+ * stays unless the person saw a failure, because the reply may wait in the queue while another question fails.
+ * @param {SessionDocument} about
+ * @param {string} content
+ */
 export function reply(about, content) {
+  const marks = unanswered(about),
+    sawFailure = marks.length > 0 || about.labels[FAILED] === "yes";
   return [
     { type: "append", body: { id: `m-${randomKey()}`, role: "assistant", content, metadata: { human: true } } },
-    ...patch("causeway_unanswered", unanswered(about).map(({ question }) => [question, null])),
-    { type: "labels", body: { [HANDOFF]: null, "waiting.failed": null } },
+    ...patch("causeway_unanswered", marks.map(({ question }) => [question, null])),
+    { type: "labels", body: { [HANDOFF]: null, ...(sawFailure && { [FAILED]: null }) } },
   ];
 }
 
@@ -28,10 +36,16 @@ export function takeOver(about, by, from, behindOthers) {
   return [...patch("takeovers", [[randomKey(), { by, from }]]), ...(lists ? [{ type: "labels", body: { [HANDOFF]: "yes" } }] : [])];
 }
 
-/** @param {SessionDocument} about @param {string} by @param {string} until */
+/**
+ * Leaves a label that the person did not see, because it belongs to a later question or takeover.
+ * @param {SessionDocument} about
+ * @param {string} by
+ * @param {string} until
+ */
 export function handBack(about, by, until) {
   const open = Object.entries(about.context.takeovers ?? {}).filter(([, takeover]) => takeover?.from && !takeover.until);
-  return [...patch("takeovers", open.map(([id]) => [id, { back_by: by, until }])), { type: "labels", body: { [HANDOFF]: null } }];
+  const unlist = about.labels[HANDOFF] === "yes" ? [{ type: "labels", body: { [HANDOFF]: null } }] : [];
+  return [...patch("takeovers", open.map(([id]) => [id, { back_by: by, until }])), ...unlist];
 }
 
 /** @param {SessionDocument} about */
