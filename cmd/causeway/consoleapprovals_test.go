@@ -164,7 +164,7 @@ func (a approver) approvesOnce() {
 	a.sees(`Approve refund in “once” with {"account":9007199254740993,`, "This cannot be undone.")
 	a.is(`writes.length`, "0")
 	a.agrees()
-	a.sees("Approved by sue", "The agent has not acted on the decision yet.")
+	a.sees("Approved by sue", "The agent has not acted on the decision yet.", "waits for the agent")
 	a.offers(".approval button", "")
 	a.is(`writes.join()`, `tools/c/decision {"verdict":"approve","message":"m"}`)
 	a.hasDecisions("once", "approve sue ")

@@ -278,7 +278,7 @@ export class Talk {
         about.owner && ` · the person is at ${about.owner.node}`,
         titleOf(about) !== about.id && ` · ${about.id}`,
         " ",
-        drawReasons(reasonsOf(about)),
+        drawReasons(reasonsOf(about), this.approvals),
         labels(about.labels, true),
       ),
       waits &&

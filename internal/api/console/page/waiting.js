@@ -7,8 +7,12 @@ const PAGE = 50; // rows that are added at a time
 const MOST = 1000; // that the node lists
 const reasons = { handoff: "needs a reply", approval: "needs an approval", failed: "got no answer" };
 
-/** @param {string[]} list */
-export const drawReasons = (list) => list.map((why) => h("span", { className: "label warn" }, reasons[why] ?? why));
+/** @param {string[]} list @param {{ status: string }[]} approvals of the conversation, if the page has them */
+export function drawReasons(list, approvals = []) {
+  const has = (/** @type {string} */ wanted) => approvals.some(({ status }) => status === wanted),
+    words = has("decided") && !has("waiting") ? { ...reasons, approval: "waits for the agent" } : reasons;
+  return list.map((why) => h("span", { className: "label warn" }, words[why] ?? why));
+}
 
 /** Why a conversation waits. @param {import("./causeway.js").SessionDocument} about */
 export const reasonsOf = (about) =>
@@ -97,7 +101,7 @@ function row(one, previews, cards) {
     { key: linkTo(one) },
     h("a", { href: linkTo(one) }, h("b", {}, titleOf(one))),
     " ",
-    drawReasons(one.reasons),
+    drawReasons(one.reasons, one.approvals),
     labels(one.labels),
     preview && lastMessage(preview),
     h("p", { className: "soft" }, h("b", {}, `for ${span(since(one.since))}`), " · since ", moment(one.since), ` · in ${one.space}`),
