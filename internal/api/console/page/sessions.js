@@ -302,9 +302,7 @@ export class Sessions {
       list.length > 0 && h("ul", { key: "list", className: "list inbox" }, list.map((one) => row(one, this.#everywhere))),
       this.#list && !list.length && !this.#searching && this.#nothing(),
       this.#searching && h("p", { role: "status" }, "Searching …"),
-      next &&
-        !this.#searching &&
-        h("button", { onclick: () => this.#more(list, next) }, list.length ? "Show more" : "Search on"),
+      next && !this.#searching && this.#app.button(list.length ? "Show more" : "Search on", () => this.#more(list, next), { key: `more ${this.#calls}` }),
     ];
   }
 }
