@@ -53,7 +53,7 @@ export class Report {
       h("p", {}, summary),
       reasons.map((reason) => h("p", {}, h("b", {}, sentence(reason)))),
       states.map((count) => this.#state(count, nodes.filter(({ state }) => state === count.state))),
-      regions.length > 1 && h("p", {}, "Regions: ", regions.map(({ region, state }) => `${region} ${state}`).join(", ")),
+      regions.length > 1 && h("p", {}, "Regions: ", regions.map(({ region, state }) => `${region} ${state.replaceAll("_", " ")}`).join(", ")),
       notes("Not covered", gaps),
       h(
         "p",
