@@ -180,7 +180,7 @@ func (s *personStory) eraseOneSpace() {
 	s.opens(s.core, scope, "person?label=user=ann")
 	s.sees("2 conversations at this node")
 	s.acts("Erase …")
-	s.sees("This erases 1 session for good, in the spaces that the token may erase.")
+	s.sees("This erases 1 session for good, in the spaces of this region that the token may erase.")
 	s.acts("Erase for good")
 	s.sees("1 session erased in 1 space", service.BeyondToken, "1 conversation at this node", "ann-1")
 	whole := s.core.get("/v1/erasures?label=user=ann", s.bearer(s.core, "erase:*")...).is(200, `"left":1`, `"finished":false`)

@@ -38,7 +38,7 @@ func (r *LabelReport) IsAsked() bool { return r.Spaces > 0 || r.Request != nil }
 func (r *LabelReport) DescribeCount() {
 	where := "all spaces"
 	if r.OnlyPermitted {
-		where = "the spaces that the token may erase"
+		where = "the spaces of this region that the token may erase"
 	} else if r.OnlyHere {
 		where = "all spaces of this edge"
 	}
@@ -53,7 +53,7 @@ func (r *LabelReport) Describe() {
 	case !r.Finished:
 		r.Verdict = "Finished: no"
 	case r.OnlyPermitted:
-		r.Verdict = "Finished: only in the spaces that the token may erase"
+		r.Verdict = "Finished: only in the spaces of this region that the token may erase"
 	default:
 		r.Verdict = "Finished: yes"
 	}
