@@ -259,8 +259,7 @@ func (m *manySpaces) asksFewSpaces(t *testing.T) {
 	}
 	m.call(t, "POST", m.core+e2etest.Sessions, `{"id": "newcomer"}`, http.StatusCreated)
 	m.call(t, "PUT", m.core+"/v1/spaces/default/rollouts/greeting", `{"content": "Hello."}`, http.StatusOK)
-	o := m.openConsole(t, m.admin, "waiting")
-	o.Eval(`{ const real = fetch; window.fetch = (url, how) => (asked.add(/\/spaces\/([^/]+)/.exec(url)?.[1]), real(url, how)); window.asked = new Set(); 0 }`)
+	var o operator
 	const rows = `!document.body.innerText.includes("Searching …") && document.querySelectorAll(".inbox li").length`
 	newest := fmt.Sprintf("in shop-%04d", count-1)
 	for _, c := range []struct {
@@ -283,7 +282,9 @@ func (m *manySpaces) asksFewSpaces(t *testing.T) {
 		{"sessions?words=app%3Dtill", newest, 45},
 		{"sessions?fallback=true", newest, 45},
 	} {
-		o.Eval(fmt.Sprintf(`new Promise((done) => { addEventListener("hashchange", () => done(asked.clear()), { once: true }); location.hash = %q })`, c.page))
+		o = m.openConsole(t, m.admin, "no-such-page") // a new document, so that no request of the page before is counted
+		o.Eval(`{ const real = fetch; window.fetch = (url, how) => (asked.add(/\/spaces\/([^/]+)/.exec(url)?.[1]), real(url, how)); window.asked = new Set(); 0 }`)
+		o.Eval(fmt.Sprintf(`new Promise((done) => { addEventListener("hashchange", () => done(0), { once: true }); location.hash = %q })`, c.page))
 		o.Until(fmt.Sprintf(`new RegExp(%q).test(document.querySelector("main").innerText) && !document.body.innerText.includes("Searching …")`, c.sees))
 		asked := strings.Fields(o.Eval(`[...asked].filter(Boolean).join(" ")`))
 		t.Logf("#%s asks %d of %d spaces", c.page, len(asked), count)
