@@ -119,7 +119,9 @@ func (c *Chooser) Choose(s Situation, ready, restored []string) bool {
 // what all edges read could save none of their writes, and would have to take the whole fleet.
 func (c *Chooser) useful(s Situation, region string) bool {
 	readsOnly := !s.Writes("*") && !slices.ContainsFunc(s.Spaces, s.Writes)
-	helps := func(space string) bool { return (readsOnly || s.Writes(space)) && s.Map.Admits(region, c.Issuer, space) }
+	helps := func(space string) bool {
+		return (readsOnly || s.Writes(space)) && s.Map.Admits(region, c.Issuer, space)
+	}
 	usual, _ := s.Map.Usual(c.Issuer, s.Spaces)
 	shared := func(r Rule) bool { return helps(r.Pattern) && s.Map.Serves(usual, r.Pattern) }
 	return slices.ContainsFunc(s.Spaces, helps) || s.Roams && slices.ContainsFunc(s.Map.Rules, shared)
