@@ -16,6 +16,7 @@ var notLive = []string{
 	"disk-full-at-an-edge", "disk-full-at-two-core-nodes", "fsync-error", "neighbour-of-a-dead-till",
 	"rolling-upgrade", "slow-disk", "stream-made-again", "stream-with-holes",
 	"thousand-edges-reconnect", "thousand-edges-thirty-days",
+	"clone-forks-a-covered-feed", "core-restored-from-before-a-checkpoint",
 }
 
 // All other shipped scenarios can be made live as they are, at a speed at which
