@@ -26,6 +26,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/token"
 	"github.com/causeway-sync/causeway/internal/testing/browsertest"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/testing/need"
 	"github.com/causeway-sync/causeway/internal/testing/nodetest"
 	"github.com/causeway-sync/causeway/internal/testing/porttest"
 )
@@ -70,6 +71,7 @@ func (s *loginService) token(t *testing.T, subject string, groups ...string) str
 //test:norace tests pages, with the same nodes as other tests
 func TestConsoleWithOtherPrograms(t *testing.T) {
 	t.Parallel()
+	need.Full(t)
 	browsertest.Path(t)
 	login, cfg := startLoginService(t), core.DefaultConfig()
 	cfg.Node, cfg.Data, cfg.API, cfg.NATS, cfg.Tokens.Require = "core-1", t.TempDir(), porttest.Address(t), "127.0.0.1:0", "always"

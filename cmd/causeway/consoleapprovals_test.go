@@ -12,6 +12,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session/approvals"
 	"github.com/causeway-sync/causeway/internal/testing/browsertest"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/testing/need"
 )
 
 // proposedRefund has numbers that JavaScript would change.
@@ -29,6 +30,7 @@ type approver struct {
 //test:norace tests pages, with the same nodes as other tests
 func TestConsoleApprovals(t *testing.T) {
 	t.Parallel()
+	need.Full(t)
 	browsertest.Path(t)
 	base, data := freeBase(t), t.TempDir()
 	defer dev(t, base, data, "--secure", "--log", "error")()

@@ -17,6 +17,7 @@ import (
 	"github.com/causeway-sync/causeway/examples/chat"
 	"github.com/causeway-sync/causeway/internal/testing/browsertest"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/testing/need"
 )
 
 // edgeDoor is a browser's way to an edge. Shutting it breaks every request, also those that are open.
@@ -103,6 +104,7 @@ func (m *manySpaces) awaits(t *testing.T, node, path, text string) {
 //test:norace tests pages, with the same nodes as other tests
 func TestManyEdgesAndSpaces(t *testing.T) {
 	t.Parallel()
+	need.Full(t)
 	browsertest.Path(t)
 	m, data := &manySpaces{base: freeBase(t)}, filepath.Join(t.TempDir(), "dev")
 	defer dev(t, m.base, data, "--secure", "--cores", "1", "--log", "error")()

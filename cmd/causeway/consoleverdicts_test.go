@@ -11,6 +11,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/testing/browsertest"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/testing/need"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -151,6 +152,7 @@ func (c *fedChain) showsRollouts(o operator) {
 //test:norace tests pages, with the same nodes as other tests
 func TestConsoleOffersWhatTokensMayDo(t *testing.T) {
 	t.Parallel()
+	need.Full(t)
 	browsertest.Path(t)
 	data, at := t.TempDir(), devPorts(freeBase(t))
 	defer dev(t, int(at), data, "--regions", "2", "--secure", "--log", "error")()
