@@ -51,13 +51,13 @@ func TestFindSpaces(t *testing.T) {
 		}](t, w)
 		var got []string
 		for _, match := range answer.Spaces {
-			line := fmt.Sprint(match["space"])
+			parts := []string{fmt.Sprint(match["space"])}
 			for _, field := range []string{"hit_at", "labelled_at", "named_at", "exact_at", "unfinished", "failed"} {
 				if match[field] != nil {
-					line += ":" + strings.TrimSuffix(field, "_at")
+					parts = append(parts, strings.TrimSuffix(field, "_at"))
 				}
 			}
-			got = append(got, line)
+			got = append(got, strings.Join(parts, ":"))
 		}
 		if answer.Older {
 			got = append(got, "older")
