@@ -3,6 +3,7 @@ package membership
 import (
 	"fmt"
 	"log/slog"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -14,8 +15,9 @@ import (
 // SharedNames notes names that two running nodes use, as long as there are signs of it.
 // The zero value is ready.
 type SharedNames struct {
-	mu    sync.Mutex // guards what follows
-	names map[string]sharedName
+	mu       sync.Mutex // guards what follows
+	names    map[string]sharedName
+	returned map[string]time.Time // when a replaced process of each name last attached again
 }
 
 type sharedName struct{ since, last time.Time }
@@ -38,6 +40,27 @@ func (s *SharedNames) Note(name string, at time.Time, log *slog.Logger) {
 		s.names = make(map[string]sharedName)
 	}
 	s.names[name] = sharedName{was.since, at}
+}
+
+// NoteReturn takes a process that has attached again after another one of its name had replaced it. Only a repeated
+// return is a sign, because a single one also follows the late attach of a process that has ended.
+func (s *SharedNames) NoteReturn(name string, at time.Time, log *slog.Logger) {
+	if s.recordReturn(name, at) {
+		s.Note(name, at, log)
+	}
+}
+
+// recordReturn reports whether the name had another return within [sharedFor].
+func (s *SharedNames) recordReturn(name string, at time.Time) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	maps.DeleteFunc(s.returned, func(_ string, last time.Time) bool { return at.Sub(last) > sharedFor })
+	_, repeated := s.returned[name]
+	if s.returned == nil {
+		s.returned = make(map[string]time.Time)
+	}
+	s.returned[name] = at
+	return repeated
 }
 
 // Has reports whether a name is shared.

@@ -36,3 +36,24 @@ func TestSharedNames(t *testing.T) {
 		t.Errorf("still degraded: %+v", st.Degraded)
 	}
 }
+
+func TestOneReturnIsNoSign(t *testing.T) {
+	var shared SharedNames
+	at, log := time.Now(), slog.New(slog.DiscardHandler)
+	for _, step := range []struct {
+		name  string
+		after time.Duration
+		want  bool
+	}{
+		{"till-1", 0, false},
+		{"till-2", time.Second, false},
+		{"till-1", sharedFor + time.Second, false},
+		{"till-1", 3 * time.Second, true},
+	} {
+		at = at.Add(step.after)
+		shared.NoteReturn(step.name, at, log)
+		if got := shared.Has(step.name, at); got != step.want {
+			t.Errorf("%s after %v more: shared = %t, want %t", step.name, step.after, got, step.want)
+		}
+	}
+}
