@@ -88,6 +88,6 @@ func (n *node) measureBacklog() {
 // are then on their way, and must not be reported as lost.
 func (w *world) stillCatchingUp() bool {
 	arriving := w.ingested > max(w.history.Healed, w.now-w.scale(time.Minute))
-	queued := slices.ContainsFunc(w.net.order, func(p *path) bool { return p.free > w.now+time.Second })
+	queued := slices.ContainsFunc(w.net.order, (*path).busy)
 	return w.meter != nil && (arriving || queued)
 }

@@ -41,7 +41,7 @@ type path struct {
 	since    time.Duration // blocked or clogged since
 	carried  uint64        // bytes in the whole run
 
-	free                             time.Duration // when the line is free, with a limit of bandwidth
+	line                             line
 	last                             time.Duration // arrival of the message before: TCP keeps the order
 	life                             uint64        // counts connections that were given up
 	waiting                          []parcel      // held up by a clog, or by a cut that TCP may outlive
@@ -56,6 +56,11 @@ type path struct {
 func (t *network) reset() {
 	t.changes++
 	for _, p := range t.order {
+		if len(p.line.queue) > 0 {
+			t.settle(p)
+			p.drain()
+			t.expire(p)
+		}
 		if len(p.waiting) > 0 {
 			t.settle(p)
 			t.release(p)
@@ -178,15 +183,22 @@ func (p *path) dead() bool { return p.blocked && p.from.w.now-p.since >= breakAf
 // hold has a parcel wait for the end of what is in its way, or of the connection.
 func (t *network) hold(p *path, m parcel) {
 	p.waiting = append(p.waiting, m)
+	t.expire(p)
+}
+
+// expire has what waits on a path that is cut get lost, if the cut outlasts the connection.
+func (t *network) expire(p *path) {
 	if !p.blocked || p.expiring {
 		return
 	}
 	p.expiring = true
 	t.w.after(p.since+breakAfter-t.w.now, func() {
 		p.expiring = false
-		if t.settle(p); !p.dead() {
+		t.settle(p)
+		if !p.dead() {
 			return
 		}
+		p.drain()
 		waiting := p.waiting
 		p.waiting = nil
 		for _, m := range waiting {
@@ -217,18 +229,16 @@ func (t *network) sendStream(p *path, m parcel) {
 	if p.order.Ahead(q.Reorder, q.ReorderGap, rng) {
 		delay += q.Delay
 	}
-	line, ok := p.line(t.w.now, len(m.data))
-	if !ok {
-		line = t.w.now + breakAfter // back pressure: the connection will be given up
-	}
-	p.last = max(p.last, line+delay)
 	life := p.life
-	t.w.after(p.last-t.w.now, func() {
-		if p.life != life {
-			m.lost("connection given up")
-			return
-		}
-		m.land(m.data)
+	p.enqueue(m, func() { // whatever the buffer holds, because the sender keeps the rest
+		p.last = max(p.last, t.w.now+delay)
+		t.w.after(p.last-t.w.now, func() {
+			if p.life != life {
+				m.lost("connection given up")
+				return
+			}
+			m.land(m.data)
+		})
 	})
 }
 
@@ -236,6 +246,7 @@ func (t *network) sendStream(p *path, m parcel) {
 // through. A route between servers is made anew at once.
 func (t *network) giveUp(p *path) {
 	p.last, p.life = t.w.now, p.life+1
+	p.drain()
 	for _, n := range [...]*node{p.from, p.to} {
 		if l := &n.link; n.core == nil && l.up && (l.server == p.from || l.server == p.to) {
 			life := l.life
@@ -261,25 +272,36 @@ func (t *network) sendMessage(p *path, m parcel) {
 		m.lost("loss")
 		return
 	}
-	line, ok := p.line(t.w.now, len(m.data))
-	if !ok {
+	if p.overflows() {
 		m.lost("bandwidth")
 		return
 	}
-	for range copies {
-		at := max(p.last, line+p.delay())
-		if p.order.Ahead(q.Reorder, q.ReorderGap, rng) {
-			at = line
-		} else {
-			p.last = at
+	flights := make([]flight, copies)
+	for i := range flights {
+		f := flight{data: m.data, delay: p.delay(), ahead: p.order.Ahead(q.Reorder, q.ReorderGap, rng)}
+		if p.hit("corrupt", &p.corrupt, q.Corrupt, rng) && len(f.data) > 0 {
+			f.data = slices.Clone(f.data)
+			f.data[rng.IntN(len(f.data))] ^= 1 << rng.IntN(8)
 		}
-		data := m.data
-		if p.hit("corrupt", &p.corrupt, q.Corrupt, rng) && len(data) > 0 {
-			data = slices.Clone(data)
-			data[rng.IntN(len(data))] ^= 1 << rng.IntN(8)
-		}
-		t.w.after(at-t.w.now, func() { m.land(data) })
+		flights[i] = f
 	}
+	p.enqueue(m, func() {
+		for _, f := range flights {
+			at := t.w.now
+			if !f.ahead {
+				p.last = max(p.last, at+f.delay)
+				at = p.last
+			}
+			t.w.after(at-t.w.now, func() { m.land(f.data) })
+		}
+	})
+}
+
+// flight is one copy of a message on its way.
+type flight struct {
+	data  []byte
+	delay time.Duration
+	ahead bool // it arrives at once, ahead of the messages before it
 }
 
 // hit decides by a chance and counts what came of it.
@@ -334,20 +356,4 @@ func (p *path) delay() time.Duration {
 		return q.Delay
 	}
 	return max(p.spread.Delay(q.Delay, q.Jitter, q.DelayCorr, rng), 0)
-}
-
-// line gives when a message of so many bytes has left, and false if there is no
-// room for it to wait.
-func (p *path) line(now time.Duration, size int) (time.Duration, bool) {
-	size += 60 // headers
-	p.carried += uint64(size)
-	if p.quality.Bandwidth <= 0 {
-		return now, true
-	}
-	perByte := time.Second / time.Duration(p.quality.Bandwidth)
-	if p.quality.Buffer > 0 && p.free > now && int((p.free-now)/max(perByte, 1)) > p.quality.Buffer {
-		return 0, false
-	}
-	p.free = max(p.free, now) + time.Duration(size)*time.Second/time.Duration(p.quality.Bandwidth)
-	return p.free, true
 }

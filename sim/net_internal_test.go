@@ -132,6 +132,89 @@ func TestBandwidth(t *testing.T) {
 	}
 }
 
+// Waiting bytes leave in order, at the rate that is in force while they leave.
+func TestLineDrainsAtItsPresentRate(t *testing.T) {
+	t.Parallel()
+	const ms = time.Millisecond
+	slow := plan.Fault{Kind: plan.Degrade, Quality: plan.Quality{Bandwidth: 1000}}
+	for name, c := range map[string]struct {
+		net      plan.Quality
+		fault    plan.Fault
+		from, to time.Duration
+		want     [3]time.Duration // arrivals of three messages of 1,000 bytes
+	}{
+		"the limit ends":       {plan.Quality{}, slow, 0, 1500 * ms, [...]time.Duration{1000 * ms, 1500 * ms, 1500 * ms}},
+		"a wider limit stays":  {plan.Quality{Bandwidth: 10_000}, slow, 0, 1500 * ms, [...]time.Duration{1000 * ms, 1550 * ms, 1650 * ms}},
+		"the line gets slower": {plan.Quality{Bandwidth: 10_000}, slow, 150 * ms, time.Minute, [...]time.Duration{100 * ms, 650 * ms, 1650 * ms}},
+		"a clog stops it":      {plan.Quality{Bandwidth: 10_000}, plan.Fault{Kind: plan.Clog}, 150 * ms, 9150 * ms, [...]time.Duration{100 * ms, 9200 * ms, 9300 * ms}},
+		"a short cut stops it": {plan.Quality{Bandwidth: 10_000}, plan.Fault{Kind: plan.Partition}, 150 * ms, 1150 * ms, [...]time.Duration{100 * ms, 1200 * ms, 1300 * ms}},
+	} {
+		for _, messages := range []bool{false, true} {
+			w := testWorld(t, 1, 1, func(p *plan.Plan) { p.Messages, p.Net = messages, c.net })
+			c.fault.Nodes = []string{"edge-1"}
+			w.after(c.from, func() { w.after(c.to-c.from, w.strike(c.fault)) })
+			w.pass(0)
+			var got, want []arrival
+			for i, at := range c.want {
+				data := bytes.Repeat([]byte{byte(i)}, 1000-headerBytes)
+				w.sent(w.byLane["edge-1"], w.byLane["core-1"], data, &got)
+				want = append(want, arrival{at: at, data: string(data)})
+			}
+			w.pass(time.Minute)
+			if !slices.Equal(got, want) {
+				t.Errorf("%s, messages %v: got %.5v, want %.5v", name, messages, got, want)
+			}
+		}
+	}
+}
+
+// TCP loses nothing to a full buffer, and gets no faster by it.
+func TestFullBufferHoldsTheSenderUp(t *testing.T) {
+	t.Parallel()
+	w := testWorld(t, 1, 1, func(p *plan.Plan) { p.Net = plan.Quality{Bandwidth: 1000, Buffer: 1500} })
+	var got []arrival
+	for range 20 {
+		w.sent(w.byLane["edge-1"], w.byLane["core-1"], make([]byte, 1000-headerBytes), &got)
+	}
+	w.pass(time.Minute)
+	if len(got) != 20 || got[19].at != 20*time.Second || slices.ContainsFunc(got, func(a arrival) bool { return a.lost != "" }) {
+		t.Errorf("got %.5v, want 20 messages in 20 s", got)
+	}
+}
+
+// The bytes of a connection that has ended do not hold the next connection up, and are no traffic.
+func TestLineDropsBytesOfEndedConnection(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		end     func(w *world, alive *bool)
+		carried uint64
+	}{
+		"closed":   {func(_ *world, alive *bool) { *alive = false }, 6500},
+		"given up": {func(w *world, _ *bool) { w.net.giveUp(w.net.order[0]) }, 1500},
+		"long cut": {func(w *world, _ *bool) {
+			w.after(breakAfter+time.Millisecond, w.strike(plan.Fault{Kind: plan.Partition, Nodes: []string{"edge-1"}}))
+		}, 1500},
+	} {
+		w := testWorld(t, 1, 1, func(p *plan.Plan) { p.Net = plan.Quality{Bandwidth: 1000} })
+		core, edge := w.byLane["core-1"], w.byLane["edge-1"]
+		alive, lost := true, 0
+		for range 3 {
+			w.net.send(edge, core, parcel{data: make([]byte, 100_000), alive: func() bool { return alive },
+				arrive: func([]byte) { t.Errorf("%s: a message of the ended connection came", name) },
+				lost:   func(string) { lost++ }})
+		}
+		w.pass(500 * time.Millisecond)
+		c.end(w, &alive)
+		w.pass(5 * time.Second)
+		var got []arrival
+		w.sent(edge, core, make([]byte, 1000-headerBytes), &got)
+		w.pass(time.Hour)
+		if carried := w.net.path(edge, core).carried; lost != 3 || len(got) != 1 || got[0].at != 6500*time.Millisecond || carried != c.carried {
+			t.Errorf("%s: %d lost, then %.5v, %d bytes carried; want 3, one at 6.5 s, %d", name, lost, got, carried, c.carried)
+		}
+	}
+}
+
 // bad is a link on which everything goes wrong.
 func bad(loss float64) plan.Quality {
 	return plan.Quality{Delay: 20 * time.Millisecond, Jitter: 15 * time.Millisecond, Loss: plan.Chance{P: loss},
