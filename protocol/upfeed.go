@@ -15,7 +15,7 @@ type phase uint8
 const (
 	idle       phase = iota
 	asking           // for the subject's last message
-	publishing       // one frame
+	publishing       // for the answer to a publication
 )
 
 // upFeed is one feed on its way up.
@@ -41,7 +41,8 @@ type upFeed struct {
 	phase    phase
 	attempt  uint64
 	overdue  uint64     // the attempt before, if it was a publish that was not answered in time
-	flight   vclock.Seq // where the frame in flight begins
+	flight   vclock.Seq // where the publication in flight begins, or the last one did
+	frames   int        // how many frames it may have
 	through  vclock.Seq // the head when it was sent
 	sent     Instant    // when that was
 	packed   bool       // it goes into a pack, and not onto the feed's subject
@@ -53,6 +54,8 @@ type upFeed struct {
 	expect   uint64 // last stream number of the subject
 	expected bool   // expect is known
 	doubts   int    // times that the stores were asked about another chain in the stream
+
+	batchFrames int // of the next batch; below 2: the feed sends single frames
 
 	marks  []Head  // chains of ours at numbers, ascending
 	claims []claim // chains of others that wait for ours
@@ -143,6 +146,7 @@ func (f *upFeed) mustHold() {
 func (f *upFeed) forget() {
 	f.phase, f.expected, f.hold, f.failures, f.asked, f.doubts = idle, false, 0, 0, 0, 0
 	f.upheld, f.overdue, f.ended, f.behind, f.dropped = 0, 0, 0, FeedSeq{}, 0
+	f.batchFrames = 0
 }
 
 func (f *upFeed) mark(h Head, l *limits.Set) {

@@ -84,7 +84,7 @@ type slowCore struct {
 
 var errNoStream = errors.New("there is no stream")
 
-func (slowCore) PublishFrame(context.Context, string, []byte, string, uint64) (uint64, bool, error) {
+func (slowCore) PublishFrames(context.Context, string, [][]byte, string, uint64) (uint64, bool, error) {
 	return 0, false, errNoStream
 }
 

@@ -13,7 +13,7 @@ import (
 	"github.com/causeway-sync/causeway/protocol/replica"
 )
 
-// Publish reads a frame from the store, puts it on the core's stream, and tells the uplink how that ended.
+// Publish reads frames from the store, puts them on the core's stream, and tells the uplink how that ended.
 func (h uplinkHost) Publish(p protocol.Publish) {
 	s := h.s
 	s.Work(func(ctx context.Context) func() {
@@ -21,13 +21,13 @@ func (h uplinkHost) Publish(p protocol.Publish) {
 		if parts == 0 {
 			return h.tell(uplink.Failed(p.Feed, p.Attempt, protocol.Unknown))
 		}
-		frame, err := storeread.Value(s.node.View, func(r session.Reader) (*protocol.Frame, error) {
-			return s.node.frameToPublish(r, p)
+		pub, err := storeread.Value(s.node.View, func(r session.Reader) (*uplink.Publication, error) {
+			return uplink.ReadPublication(r, p, s.cfg.Compression(), s.node.frameToPublish)
 		})
 		if errors.Is(err, replica.ErrUnvouched) { // the core would refuse the frame; the status tells of it
 			return h.tell(uplink.Failed(p.Feed, p.Attempt, protocol.Rejected))
 		}
-		if err != nil || frame == nil {
+		if err != nil || pub == nil {
 			in, early := uplink.NotPublished(p, err)
 			if !early {
 				s.node.cfg.Log.Error("frame cannot be read", slog.String("space", p.Space),
@@ -35,24 +35,21 @@ func (h uplinkHost) Publish(p protocol.Publish) {
 			}
 			return h.tell(in)
 		}
-		data, err := protocol.AppendMessage(nil, protocol.Upload{Frame: *frame, Compression: s.cfg.Compression()})
-		if err != nil {
-			s.node.cfg.Log.Error("frame cannot be encoded", slog.String("space", p.Space), slog.Any("error", err))
-			return h.tell(uplink.Failed(p.Feed, p.Attempt, protocol.Unreadable))
-		}
 		ctx, cancel := context.WithTimeout(ctx, uplink.SendTimeout)
 		defer cancel()
 		begun := s.node.traces.Now()
-		subject, id := protocol.OpSubject(p.Feed, parts), protocol.MsgID(frame, p.Nonce)
+		subject, id := protocol.OpSubject(p.Feed, parts), protocol.MsgID(pub.Last(), p.Nonce)
 		if p.Packer != "" {
 			subject, id = protocol.PackSubject(p.Packer), ""
 		}
-		seq, _, err := s.conn.PublishFrame(ctx, subject, data, id, p.Expect)
+		seq, _, err := s.conn.PublishFrames(ctx, subject, pub.Data, id, p.Expect)
 		if err != nil {
 			return h.tell(uplink.Failed(p.Feed, p.Attempt, s.cfg.Classify(err)))
 		}
-		s.node.traces.Passed("publish", begun, frame, len(frame.Entries))
-		return h.tell(uplink.PublishedOf(p, frame, seq))
+		for _, frame := range pub.Frames {
+			s.node.traces.Passed("publish", begun, frame, len(frame.Entries))
+		}
+		return h.tell(uplink.PublishedOf(p, pub.Last(), seq))
 	})
 }
 

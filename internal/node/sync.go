@@ -22,9 +22,9 @@ import (
 
 // Conn is what the edge half needs of a connection to the core.
 type Conn interface {
-	// PublishFrame stores data on the stream behind subject if the last message
-	// on the subject has the number expect, and returns its number there.
-	PublishFrame(ctx context.Context, subject string, data []byte, msgID string, expect uint64) (uint64, bool, error)
+	// PublishFrames stores all frames or none on the stream behind subject, if the last message
+	// on the subject has the number expect. It returns the number of the last frame there.
+	PublishFrames(ctx context.Context, subject string, frames [][]byte, msgID string, expect uint64) (uint64, bool, error)
 	// SubjectHead returns the last message on a subject, zero if there is none.
 	SubjectHead(ctx context.Context, stream, subject string) (uint64, map[string][]string, []byte, error)
 	// Publish sends data to whoever listens now.

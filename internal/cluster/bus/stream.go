@@ -60,6 +60,8 @@ func (b *Bus) streamConfig(partition int) jetstream.StreamConfig {
 		DenyPurge:   true,
 		Compression: jetstream.NoCompression,
 		Metadata:    map[string]string{metaPartitions: strconv.Itoa(b.cfg.Partitions)},
+
+		AllowAtomicPublish: true, // for the batches of edges
 	}
 }
 
@@ -242,10 +244,13 @@ func (b *Bus) ensureStream(ctx context.Context, partition int) error {
 	}
 	b.layoutConfirmed.Store(true)
 	want.MaxBytes = info.Config.MaxBytes // the core nodes change that together, see [Bus.Resize]
-	if fields := repairableDrift(info.Config, want); len(fields) > 0 {
+	fields := repairableDrift(info.Config, want)
+	if len(fields) > 0 || !info.Config.AllowAtomicPublish { // a stream from before an upgrade lacks that, which is no fault
 		if _, err := b.js.UpdateStream(ctx, want); err != nil {
-			return fmt.Errorf("stream %s: repair %v: %w", want.Name, fields, err)
+			return fmt.Errorf("stream %s: update settings %v: %w", want.Name, fields, err)
 		}
+	}
+	if len(fields) > 0 {
 		b.log.LogAttrs(ctx, slog.LevelWarn, "stream settings repaired",
 			slog.String("stream", want.Name), slog.Any("settings", fields))
 	}

@@ -2,10 +2,10 @@ package link
 
 import (
 	"context"
+	"crypto/rand"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"strconv"
 
 	"github.com/nats-io/nats.go"
 
@@ -31,9 +31,12 @@ const (
 	codeBadExpectation  = 10193
 )
 
-func (e *apiError) class() error {
+func (e *apiError) class(batch bool) error {
 	if jscode.WrongSequence(e.ErrCode) {
 		return ErrWrongSequence
+	}
+	if batch { // if the cause is not the batch, the answer to a single frame names it
+		return ErrBatchRefused
 	}
 	switch e.ErrCode {
 	case codeMessageTooLarge, codeStoreFailed, codeBadExpectation, trust.CodeForbidden:
@@ -49,20 +52,22 @@ type publishAnswer struct {
 	Duplicate bool      `json:"duplicate"`
 }
 
-// PublishFrame stores data on the stream behind subject, once, if the last
-// message on that subject has the number expect, zero for none. It returns the
+// PublishFrames stores frames on the stream behind subject, once, all or none, if the last
+// message on that subject has the number expect, zero for none. It returns the last frame's
 // number in the stream, and whether the core knew msgID already; then the
 // number is that of the first time. It does not try again by itself. ctx needs a
 // deadline. Errors are [ErrDown], [ErrUnknownOutcome], [ErrWrongSequence] and
-// [ErrRefused]; after each of them ask for [Link.SubjectHead].
-// A frame for [protocol.PackSubject] has no msgID, and nothing is expected.
-func (l *Link) PublishFrame(ctx context.Context, subject string, data []byte, msgID string, expect uint64,
+// [ErrRefused]; after each of them ask for [Link.SubjectHead]. Several frames can also end in [ErrBatchRefused].
+// Only a single frame uses msgID. A frame for [protocol.PackSubject] has none, and nothing is expected.
+func (l *Link) PublishFrames(ctx context.Context, subject string, frames [][]byte, msgID string, expect uint64,
 ) (seq uint64, duplicate bool, err error) {
-	m := &nats.Msg{Subject: subject, Data: data}
-	if msgID != "" {
-		m.Header = nats.Header{nats.MsgIdHdr: {msgID}, nats.ExpectedLastSubjSeqHdr: {strconv.FormatUint(expect, 10)}}
+	batch := len(frames) > 1
+	if batch {
+		msgID = rand.Text()
 	}
-	answer, err := l.call(ctx, m, inOneMessage)
+	messages := trust.FrameMessages(subject, frames, msgID, expect)
+	last := messages[len(messages)-1]
+	answer, err := l.call(ctx, &nats.Msg{Subject: subject, Header: last.Header, Data: last.Data}, sendAfter(messages[:len(messages)-1]))
 	if errors.Is(err, ErrNoResponder) {
 		err = fmt.Errorf("%w: no response from stream", ErrUnknownOutcome)
 	}
@@ -74,12 +79,27 @@ func (l *Link) PublishFrame(ctx context.Context, subject string, data []byte, ms
 		return 0, false, fmt.Errorf("publish frame to %s: %w: %w", subject, ErrUnknownOutcome, err)
 	}
 	if ack.Error != nil {
-		return 0, false, fmt.Errorf("publish frame to %s: %w: %w", subject, ack.Error.class(), ack.Error)
+		return 0, false, fmt.Errorf("publish frame to %s: %w: %w", subject, ack.Error.class(batch), ack.Error)
 	}
 	if ack.Stream == "" || ack.Seq == 0 {
 		return 0, false, fmt.Errorf("publish frame to %s: %w: answer names no stream", subject, ErrUnknownOutcome)
 	}
 	return ack.Seq, ack.Duplicate, nil
+}
+
+// sendAfter returns a requester that first sends other messages to the subject of the request, which has been checked.
+func sendAfter(before []trust.Message) requester {
+	return func(ctx context.Context, nc *nats.Conn, request *nats.Msg) (*nats.Msg, error) {
+		for _, m := range before {
+			if err := nc.PublishMsg(&nats.Msg{Subject: request.Subject, Header: m.Header, Data: m.Data}); err != nil {
+				return nil, err
+			}
+			if err := ctx.Err(); err != nil { // the link has gone down, or is too slow for the rest
+				return nil, err
+			}
+		}
+		return inOneMessage(ctx, nc, request)
+	}
 }
 
 type storedAnswer struct {
@@ -143,6 +163,8 @@ func Classify(err error) protocol.FailureKind {
 		return protocol.WrongSequence
 	case errors.Is(err, ErrRefused):
 		return protocol.Rejected
+	case errors.Is(err, ErrBatchRefused):
+		return protocol.BatchRefused
 	default:
 		return protocol.Unknown
 	}

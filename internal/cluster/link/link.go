@@ -34,6 +34,8 @@ var (
 	// ErrRefused says that the core will not store this: too large, the stream is
 	// full, or the publication is malformed.
 	ErrRefused = errors.New("link: refused by the core")
+	// ErrBatchRefused says that the core stored no frame of a batch. It may take the frames one by one.
+	ErrBatchRefused = errors.New("link: batch refused by the core")
 	// ErrNoResponder says that nobody listens on the subject of a request.
 	ErrNoResponder = errors.New("link: nobody listens")
 )

@@ -148,16 +148,16 @@ func TestLinkPublishesFrames(t *testing.T) {
 	if err != nil || seq != 0 || data != nil {
 		t.Fatalf("SubjectHead of nothing = %d, %q, %v, want 0", seq, data, err)
 	}
-	seq, dup, err := l.PublishFrame(soon(t), subject, []byte("one"), "id-1", 0)
+	seq, dup, err := l.PublishFrames(soon(t), subject, [][]byte{[]byte("one")}, "id-1", 0)
 	if err != nil || seq != 1 || dup {
-		t.Fatalf("PublishFrame = %d, %v, %v, want 1", seq, dup, err)
+		t.Fatalf("PublishFrames = %d, %v, %v, want 1", seq, dup, err)
 	}
-	if _, _, err := l.PublishFrame(soon(t), subject, []byte("two"), "id-2", 0); !errors.Is(err, ErrWrongSequence) {
-		t.Errorf("PublishFrame behind a wrong number = %v, want %v", err, ErrWrongSequence)
+	if _, _, err := l.PublishFrames(soon(t), subject, [][]byte{[]byte("two")}, "id-2", 0); !errors.Is(err, ErrWrongSequence) {
+		t.Errorf("PublishFrames behind a wrong number = %v, want %v", err, ErrWrongSequence)
 	}
-	seq, dup, err = l.PublishFrame(soon(t), subject, []byte("one"), "id-1", 1)
+	seq, dup, err = l.PublishFrames(soon(t), subject, [][]byte{[]byte("one")}, "id-1", 1)
 	if err != nil || seq != 1 || !dup {
-		t.Errorf("PublishFrame again = %d, %v, %v, want duplicate of 1", seq, dup, err)
+		t.Errorf("PublishFrames again = %d, %v, %v, want duplicate of 1", seq, dup, err)
 	}
 	seq, header, data, err := l.SubjectHead(soon(t), "CW_OPS_0", subject)
 	if err != nil || seq != 1 || string(data) != "one" || header[nats.MsgIdHdr][0] != "id-1" {
@@ -174,7 +174,7 @@ func TestLinkClassifiesRefusals(t *testing.T) {
 	l := runLink(t, func(c *Config) { c.InProcess = s })
 	await(t, l.up, "link up")
 	frame := func(subject string, size int) error {
-		_, _, err := l.PublishFrame(soon(t), subject, make([]byte, size), fmt.Sprintf("%s-%d", subject, size), 0)
+		_, _, err := l.PublishFrames(soon(t), subject, [][]byte{make([]byte, size)}, fmt.Sprintf("%s-%d", subject, size), 0)
 		return err
 	}
 	if err := frame("cw.op.0.s.big", 100<<10); !errors.Is(err, ErrRefused) {
@@ -213,18 +213,18 @@ func TestLinkLossHasUnknownOutcomeAtOnce(t *testing.T) {
 	go func() {
 		ctx, cancel := context.WithTimeout(context.Background(), time.Hour)
 		defer cancel()
-		_, _, err := l.PublishFrame(ctx, "cw.op.0.s.edge-1", []byte("x"), "id-1", 0)
+		_, _, err := l.PublishFrames(ctx, "cw.op.0.s.edge-1", [][]byte{[]byte("x")}, "id-1", 0)
 		result <- err
 	}()
 	// The core has stored the frame; its answer is swallowed.
 	waitStored(t, s)
 	p.Set(linkproxy.State{Up: false})
 	if err := await(t, result, "the end of the publication"); !errors.Is(err, ErrUnknownOutcome) {
-		t.Errorf("PublishFrame over a lost link = %v, want %v", err, ErrUnknownOutcome)
+		t.Errorf("PublishFrames over a lost link = %v, want %v", err, ErrUnknownOutcome)
 	}
 	await(t, l.down, "link down")
-	if _, _, err := l.PublishFrame(soon(t), "cw.op.0.s.edge-1", nil, "id-2", 1); !errors.Is(err, ErrDown) {
-		t.Errorf("PublishFrame while down = %v, want %v", err, ErrDown)
+	if _, _, err := l.PublishFrames(soon(t), "cw.op.0.s.edge-1", [][]byte{nil}, "id-2", 1); !errors.Is(err, ErrDown) {
+		t.Errorf("PublishFrames while down = %v, want %v", err, ErrDown)
 	}
 	if err := l.Publish("cw.x", nil); !errors.Is(err, ErrDown) {
 		t.Errorf("Publish while down = %v, want %v", err, ErrDown)

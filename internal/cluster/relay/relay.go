@@ -34,7 +34,7 @@ type Bus interface {
 	Partitions() int
 }
 
-// Relay passes on what the edges at one core node send. All fields must be set.
+// Relay passes on what the edges at one core node send. All exported fields must be set.
 type Relay struct {
 	Own     *credentials.Set
 	Bus     Bus
@@ -52,6 +52,9 @@ type Relay struct {
 	WebDate    func() time.Time  // of a new web certificate
 	Audit      *audit.Log
 	Log        *slog.Logger
+
+	// abandon has, for each edge, the message that drops the edge's last batch. Only the goroutine that passes frames uses it.
+	abandon map[string]trust.Message
 }
 
 // slowQuestions are the subjects whose answers wait for the trust records, the disk or a signature. Each has a subscription of its
@@ -61,6 +64,7 @@ var slowQuestions = []string{trust.NewsSubject, trust.WebSubject, trust.RevokeSu
 // Run publishes for the edges that are connected here what [trust.Identity.Pass] lets
 // through, until ctx ends.
 func (r *Relay) Run(ctx context.Context) error {
+	r.abandon = map[string]trust.Message{}
 	for _, subject := range slowQuestions {
 		if err := r.listen(trust.ViaAny(r.Own.Who.Name, subject), nil); err != nil {
 			return err
@@ -146,7 +150,29 @@ func (r *Relay) pass(name, subject string, m *nats.Msg) error {
 		return errors.Join(err, r.refuse(who, asked, err))
 	}
 	auditCarried(r.Audit, name, out, r.Bus.Partitions())
-	return r.Bus.Conn().PublishMsg(&nats.Msg{Subject: out.Subject, Reply: out.Reply, Header: out.Header, Data: out.Data})
+	if err := r.abandonLastBatch(name, out); err != nil {
+		return err
+	}
+	return r.publish(out)
+}
+
+// abandonLastBatch drops an edge's last batch if m opens another. A stream keeps few batches open, and no edge may hold
+// more than one of them.
+func (r *Relay) abandonLastBatch(edge string, m trust.Message) error {
+	next, opens := trust.AbandonBatch(m)
+	if !opens {
+		return nil
+	}
+	last, had := r.abandon[edge]
+	r.abandon[edge] = next
+	if !had {
+		return nil
+	}
+	return r.publish(last)
+}
+
+func (r *Relay) publish(m trust.Message) error {
+	return r.Bus.Conn().PublishMsg(&nats.Msg{Subject: m.Subject, Reply: m.Reply, Header: m.Header, Data: m.Data})
 }
 
 // refuse tells an edge that what it asked for is not for it.

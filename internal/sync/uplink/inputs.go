@@ -62,7 +62,7 @@ func NotPublished(p protocol.Publish, err error) (in protocol.EdgeInput, early b
 	return Failed(p.Feed, p.Attempt, protocol.Unreadable), false
 }
 
-// PublishedOf says that the stream has the frame of p under a number.
+// PublishedOf says that the stream has the frames of p, of which f is the last, and under which number it has f.
 func PublishedOf(p protocol.Publish, f *protocol.Frame, streamSeq uint64) protocol.Published {
 	return protocol.Published{Feed: p.Feed, Attempt: p.Attempt, StreamSeq: streamSeq, Head: f.Head()}
 }

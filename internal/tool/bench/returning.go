@@ -163,7 +163,7 @@ func (a *absentee) publish(ctx context.Context, p protocol.Publish) protocol.Edg
 	if err != nil {
 		return uplink.Failed(p.Feed, p.Attempt, protocol.Unreadable)
 	}
-	seq, _, err := a.link.PublishFrame(ctx, protocol.OpSubject(p.Feed, partitions), data, protocol.MsgID(&frame, p.Nonce), p.Expect)
+	seq, _, err := a.link.PublishFrames(ctx, protocol.OpSubject(p.Feed, partitions), [][]byte{data}, protocol.MsgID(&frame, p.Nonce), p.Expect)
 	if err != nil {
 		return uplink.Failed(p.Feed, p.Attempt, link.Classify(err))
 	}

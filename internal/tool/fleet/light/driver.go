@@ -264,7 +264,7 @@ func (d *driver) publish(ctx context.Context, p protocol.Publish) error {
 		subject, id = protocol.PackSubject(p.Packer), ""
 	}
 	d.call(ctx, func(ctx context.Context) protocol.EdgeInput {
-		seq, _, err := d.edge.link.PublishFrame(ctx, subject, data, id, p.Expect)
+		seq, _, err := d.edge.link.PublishFrames(ctx, subject, [][]byte{data}, id, p.Expect)
 		if err != nil {
 			return uplink.Failed(p.Feed, p.Attempt, link.Classify(err))
 		}
