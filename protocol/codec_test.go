@@ -53,7 +53,7 @@ func samples() []Message {
 			{Space: "s3", Feeds: []OriginHead{head}, Left: true}}, 30 * time.Second, 0, true, 0, "", Part{}, 0, 0},
 		Attached{9, math.MaxUint64, "core-1", "i1", 3, 2, 4, []SpaceState{
 			{Space: "s1", Feeds: []FeedState{{head, Head{5, Chain{9}}, true},
-				{OriginHead{"edge-2~b", Head{1, c}}, Head{1, c}, false}}}, {Space: "s2", Feeds: nil}}, 30 * time.Second, false, 0, false, 0, Part{}, false, 0},
+				{OriginHead{"edge-2~b", Head{1, c}}, Head{1, c}, false}}}, {Space: "s2", Feeds: nil}}, 30 * time.Second, false, 0, false, 0, Part{}, false, 0, false},
 		Refused{9, CodeOverloaded, "come back", 1500 * time.Millisecond},
 		Deliver{3, 1, []Frame{sampleFrame("x"), hollow}, Plain},
 		Credit{3, 4},
@@ -133,6 +133,7 @@ func moreSamples() []Message {
 		Deliver{Attachment: 3, N: 2, Frames: []Frame{replacedFrame()}},
 		NodeReport{Node: "edge-1", Away: "edge-2,edge-3", AwayHash: 7},
 		Attach{Request: 1, Node: "edge-1", Instance: "p1", Cluster: "main", Part: Part{N: 1}, Room: firstPartBytes},
+		Attached{Request: 1, Attachment: 2, Store: "core-1", Incarnation: "i1", Stores: 1, StoresRequired: 1, Partitions: 4, Batches: true},
 	}
 }
 
@@ -445,7 +446,7 @@ func TestMessagesRefused(t *testing.T) {
 		HeadsAsk{long, []Feed{feedA}}, ChainsAsk{"n", feedA, make([]vclock.Seq, MaxSeqsPerAsk+1)}, Refused{Request: 1},
 		Deliver{1, 1, nil, Plain}, Attach{Request: 1, Node: "n", Instance: "i", Cluster: "bad name"},
 		Attach{1, "n", "i", "c", "", false, []SpaceHeads{{Space: "b"}, {Space: "a"}}, 0, 0, false, 0, "", Part{}, 0, 0},
-		Attached{1, 1, "s", "i", 1, 2, 4, nil, 0, false, 0, false, 0, Part{}, false, 0}, Receipts{make([]Receipt, MaxReceipts+1)},
+		Attached{1, 1, "s", "i", 1, 2, 4, nil, 0, false, 0, false, 0, Part{}, false, 0, false}, Receipts{make([]Receipt, MaxReceipts+1)},
 		Chains{Feed: feedA, Heads: []Head{{0, Chain{1}}}}, Chains{Feed: feedA, Folds: []Stretch{{Head{3, Chain{1}}, Head{3, Chain{1}}}}}, Upload{},
 	} {
 		if b, err := AppendMessage(nil, m); err == nil || b != nil {

@@ -30,8 +30,9 @@
 //
 // # The way up
 //
-//  1. One frame of a feed is on its way at a time. Before the first one on a connection, and whenever an outcome is
-//     unknown, the edge asks for the last message of the feed's subject, compares chains, and goes on behind it.
+//  1. One publication of a feed is on its way at a time: a frame, or a batch of frames (see batch.go). Before the first one on a
+//     connection, and whenever an outcome is unknown, the edge asks for the last message of the feed's subject, compares
+//     chains, and goes on behind it.
 //  2. An outcome is unknown when the link was lost, or no answer came within 16 times what the frames before took
 //     (less once a receipt shows that it arrived; doubled with each failure). A late answer counts. Frames begin small
 //     and double while they are acknowledged within 1 s: a big one would block a thin link.

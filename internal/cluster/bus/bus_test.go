@@ -408,7 +408,9 @@ func TestDriftIsRefused(t *testing.T) {
 		change func(*jetstream.StreamConfig)
 		want   string
 	}{
-		{"async", func(c *jetstream.StreamConfig) { c.PersistMode = jetstream.AsyncPersistMode }, "persist mode"},
+		{"async", func(c *jetstream.StreamConfig) {
+			c.PersistMode, c.AllowAtomicPublish = jetstream.AsyncPersistMode, false // the server refuses both together
+		}, "persist mode"},
 		{"compressed", func(c *jetstream.StreamConfig) { c.Compression = jetstream.S2Compression }, "compression"},
 		{"subjects", func(c *jetstream.StreamConfig) { c.Subjects = []string{"cw.op.0.>", "other"} }, "subjects"},
 		{"partitions", func(c *jetstream.StreamConfig) { c.Metadata[metaPartitions] = "8" }, "partitions"},
@@ -436,6 +438,27 @@ func TestDriftIsRefused(t *testing.T) {
 		if drift != 1 {
 			t.Errorf("%s: CheckStreams found %d drifts, want 1", tc.name, drift)
 		}
+	}
+}
+
+// TestStreamComesToAllowBatches: an older core node makes a stream without atomic batches, and its repairs turn them off.
+func TestStreamComesToAllowBatches(t *testing.T) {
+	t.Parallel()
+	b, _ := runBus(t, func() Config { c := testConfig(t.TempDir()); c.Partitions = 1; return c }())
+	older := b.streamConfig(0)
+	older.AllowAtomicPublish = false
+	if _, err := b.js.UpdateStream(t.Context(), older); err != nil {
+		t.Fatal(err)
+	}
+	if err := b.ensureStream(t.Context(), 0); err != nil {
+		t.Fatal(err)
+	}
+	s, err := b.js.Stream(t.Context(), older.Name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if !s.CachedInfo().Config.AllowAtomicPublish {
+		t.Error("the stream does not allow atomic batches")
 	}
 }
 

@@ -150,25 +150,21 @@ func (r *Relay) pass(name, subject string, m *nats.Msg) error {
 		return errors.Join(err, r.refuse(who, asked, err))
 	}
 	auditCarried(r.Audit, name, out, r.Bus.Partitions())
-	if err := r.abandonLastBatch(name, out); err != nil {
-		return err
-	}
-	return r.publish(out)
+	return r.forward(name, out)
 }
 
-// abandonLastBatch drops an edge's last batch if m opens another. A stream keeps few batches open, and no edge may hold
-// more than one of them.
-func (r *Relay) abandonLastBatch(edge string, m trust.Message) error {
-	next, opens := trust.AbandonBatch(m)
-	if !opens {
-		return nil
+// forward publishes a message that has passed. One that opens a batch drops the edge's last batch first: a stream keeps few
+// batches open, and no edge may hold more than one of them.
+func (r *Relay) forward(edge string, m trust.Message) error {
+	if next, opens := trust.AbandonBatch(m); opens {
+		if last, had := r.abandon[edge]; had {
+			if err := r.publish(last); err != nil {
+				return err
+			}
+		}
+		r.abandon[edge] = next
 	}
-	last, had := r.abandon[edge]
-	r.abandon[edge] = next
-	if !had {
-		return nil
-	}
-	return r.publish(last)
+	return r.publish(m)
 }
 
 func (r *Relay) publish(m trust.Message) error {

@@ -1,0 +1,186 @@
+package protocol
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// backlogRun is an attached edge whose feeds have long backlogs, and the publications that wait for an answer.
+type backlogRun struct {
+	t    *testing.T
+	e    *Edge
+	at   Instant
+	open map[Feed]Publish
+}
+
+func backlogHead(n vclock.Seq) Head { return Head{n, Chain{byte(n), byte(n >> 8), byte(n >> 16), 1}} }
+
+// startBacklog begins on a link that has shown that it is quick.
+func startBacklog(t *testing.T, batches bool, spaces ...string) *backlogRun {
+	t.Helper()
+	r := &backlogRun{t: t, e: testEdge(t), at: 1, open: map[Feed]Publish{}}
+	r.e.cfg.HeartbeatLost = time.Hour
+	r.attach("core-1", batches)
+	for _, space := range spaces {
+		r.step(Persisted{Feed: r.feed(space), Head: backlogHead(1 << 20)})
+	}
+	return r
+}
+
+func (r *backlogRun) feed(space string) Feed { return Feed{space, r.e.cfg.Origin} }
+
+func (r *backlogRun) attach(core string, batches bool) {
+	r.t.Helper()
+	request := sent[Attach](r.t, r.step(LinkUp{Core: core}).Send).Request
+	r.e.frame = FrameBytesBudget
+	r.step(Received{Message: Attached{Part: Part{N: 1}, Request: request, Attachment: request, Store: core, Incarnation: "i",
+		Stores: 1, StoresRequired: 1, Partitions: 4, Batches: batches}})
+}
+
+// step answers questions to the stream and to the store at once, and notes publications.
+func (r *backlogRun) step(in EdgeInput) EdgeOutput {
+	r.t.Helper()
+	out := stepE(r.t, r.e, r.at, in)
+	for _, p := range out.Publish {
+		r.open[p.Feed] = p
+	}
+	for _, a := range out.Ask {
+		r.step(SubjectHead{Feed: a.Feed, Attempt: a.Attempt})
+	}
+	for _, l := range out.Lookup {
+		r.step(ChainAt{Feed: l.Feed, Head: backlogHead(l.Seq), OK: true})
+	}
+	return out
+}
+
+func (r *backlogRun) receipt(f Feed, n vclock.Seq) {
+	r.t.Helper()
+	r.step(Received{Message: Receipts{[]Receipt{{f, backlogHead(n), "core-1", "i"}}}})
+}
+
+// answer acknowledges a feed's publication after took, and returns how many frames the publication had.
+func (r *backlogRun) answer(f Feed, took time.Duration) int {
+	r.t.Helper()
+	p := r.open[f]
+	r.at = r.at.Later(took)
+	r.step(Published{Feed: f, Attempt: p.Attempt, Head: backlogHead(p.From + vclock.Seq(p.MaxFrames*p.MaxOps) - 1), StreamSeq: p.Attempt})
+	return p.MaxFrames
+}
+
+// upload answers n publications on a line, with a store that is one publication behind the stream.
+func (r *backlogRun) upload(f Feed, n int, trip, perFrame time.Duration) (frames []int) {
+	r.t.Helper()
+	for range n {
+		p := r.open[f]
+		if p.From > 1 {
+			r.receipt(f, p.From-1)
+		}
+		frames = append(frames, r.answer(f, trip+time.Duration(p.MaxFrames)*perFrame))
+	}
+	return frames
+}
+
+func TestBatchesFollowTheLine(t *testing.T) {
+	t.Parallel()
+	const ms = time.Millisecond
+	for name, c := range map[string]struct {
+		announced      bool
+		trip, perFrame time.Duration
+		want           []int
+	}{
+		"a wide line":                {true, 80 * ms, ms, []int{1, 2, 4, 8, 16, 16, 16}},
+		"a far line":                 {true, 600 * ms, ms, []int{1, 2, 4, 7, 12, 16, 16}},
+		"a narrow line":              {true, 80 * ms, 350 * ms, []int{1, 2, 3, 3, 3, 3, 3}},
+		"a thin line":                {true, 80 * ms, 1200 * ms, []int{1, 1, 1, 1, 1, 1, 1}},
+		"a core that announces none": {false, 80 * ms, ms, []int{1, 1, 1, 1, 1, 1, 1}},
+	} {
+		r := startBacklog(t, c.announced, "s1")
+		if got := r.upload(r.feed("s1"), len(c.want), c.trip, c.perFrame); !slices.Equal(got, c.want) {
+			t.Errorf("%s: publications of %v frames, want %v", name, got, c.want)
+		}
+	}
+}
+
+// TestBatchesEnd has something happen while a batch of the largest size is on its way.
+func TestBatchesEnd(t *testing.T) {
+	t.Parallel()
+	const trip = 80 * time.Millisecond
+	for name, c := range map[string]struct {
+		event func(*backlogRun, Feed)
+		want  []int
+	}{
+		"the line gets slower": {func(r *backlogRun, f Feed) { r.upload(f, 1, 1900*time.Millisecond, 0) }, []int{9, 16}},
+		"the line gets thin":   {func(r *backlogRun, f Feed) { r.upload(f, 1, 3*time.Second, 0) }, []int{1, 1, 1, 2, 4}},
+		"another node publishes first": {func(r *backlogRun, f Feed) {
+			r.step(PublishFailed{Feed: f, Attempt: r.open[f].Attempt, Kind: WrongSequence})
+		}, []int{1, 2, 4}},
+		"the edge comes to an older core node": {func(r *backlogRun, _ Feed) {
+			r.step(LinkDown{})
+			r.attach("core-2", false)
+		}, []int{1, 1, 1, 1}},
+	} {
+		r := startBacklog(t, true, "s1")
+		f := r.feed("s1")
+		r.upload(f, 5, trip, 0)
+		c.event(r, f)
+		if got := r.upload(f, len(c.want), trip, 0); !slices.Equal(got, c.want) {
+			t.Errorf("%s: publications of %v frames, want %v", name, got, c.want)
+		}
+	}
+}
+
+func TestRefusedBatchFallsBackAtOnce(t *testing.T) {
+	t.Parallel()
+	r := startBacklog(t, true, "s1")
+	f := r.feed("s1")
+	r.upload(f, 3, time.Millisecond, 0)
+	batch := r.open[f]
+	out := r.step(PublishFailed{Feed: f, Attempt: batch.Attempt, Kind: BatchRefused})
+	if p := r.open[f]; len(out.Publish) != 1 || len(out.Facts) > 0 || p.MaxFrames != 1 || p.From != batch.From || p.Expect != batch.Expect {
+		t.Fatalf("after the refusal of %+v: %+v, want its first frame again and no fact", batch, out)
+	}
+	got := r.upload(f, 12, batchPause/10, 0)
+	if want := append(slices.Repeat([]int{1}, 10), 2, 4); !slices.Equal(got, want) {
+		t.Errorf("publications of %v frames, want %v", got, want)
+	}
+}
+
+func TestBatchesWaitForTheStores(t *testing.T) {
+	t.Parallel()
+	r := startBacklog(t, true, "s1")
+	f := r.feed("s1")
+	r.upload(f, 5, time.Millisecond, 0)
+	got := []int{r.answer(f, time.Millisecond), r.answer(f, time.Millisecond), r.answer(f, time.Millisecond)} // without receipts
+	got = append(got, r.upload(f, 2, time.Millisecond, 0)...)
+	if want := []int{16, 1, 1, 1, 16}; !slices.Equal(got, want) {
+		t.Errorf("publications of %v frames, want %v", got, want)
+	}
+}
+
+func TestOneBatchInFlight(t *testing.T) {
+	t.Parallel()
+	r := startBacklog(t, true, "s1", "s2")
+	for range 5 {
+		r.upload(r.feed("s1"), 1, time.Millisecond, 0)
+		r.upload(r.feed("s2"), 1, time.Millisecond, 0)
+	}
+	if a, b := r.open[r.feed("s1")].MaxFrames, r.open[r.feed("s2")].MaxFrames; a != MaxBatchFrames || b != 1 {
+		t.Errorf("publications of %d and %d frames, want one batch and one frame", a, b)
+	}
+}
+
+func TestReceiptForAPartOfABatch(t *testing.T) {
+	t.Parallel()
+	r := startBacklog(t, true, "s1")
+	f := r.feed("s1")
+	r.upload(f, 3, time.Millisecond, 0)
+	batch := r.open[f]
+	r.receipt(f, batch.From+MaxFrameOps-1)
+	frames := r.answer(f, time.Millisecond)
+	if got, want := r.open[f].From, batch.From+vclock.Seq(frames*MaxFrameOps); frames < 2 || got != want {
+		t.Errorf("after %d frames the feed goes on at %d, want %d", frames, got, want)
+	}
+}
