@@ -26,7 +26,7 @@ type Head struct {
 	HasTexts     bool
 	HasStubs     bool
 	HasTools     bool
-	SingleClaims bool // no tool call has two claims; known only in a session with approvals
+	HasContested bool // there is a [ContestedKey]
 	HasHearsay   bool // there may be something for package copies to settle
 	HasHoles     bool // ops were applied without their causes; see [merge.Holes]
 	Unnamed      bool // there is no RecMessage record; false if an earlier release wrote the head
@@ -62,6 +62,8 @@ type Head struct {
 	Erasing      bool             // with Forgotten: more parts of the erasure will follow; see [Erase.More]
 	Cleared      bool             // with Forgotten: the next session of the name continues this one
 	Known        vclock.Vector    // with Forgotten, until the purge: the ops that the erasure covers; others are late
+
+	InConflictIndex bool // the label index has the session under [ConflictsHash]
 }
 
 // Source is one session in a store, with the head that was read of it.

@@ -47,10 +47,11 @@ const (
 	headListing    = 1 << 29
 	headDefaults   = 1 << 34
 
-	headHearsay      = 1 << 40
-	headOnItsWay     = 1 << 41
-	headOnlySettled  = 1 << 42
-	headSingleClaims = 1 << 43
+	headHearsay       = 1 << 40
+	headOnItsWay      = 1 << 41
+	headOnlySettled   = 1 << 42
+	headContested     = 1 << 44
+	headConflictIndex = 1 << 45
 )
 
 // Append appends the stored form of the head to b.
@@ -164,7 +165,8 @@ func (m *Head) flags() uint64 {
 	set(headRemovals, m.HasRemovals())
 	set(headOnItsWay, m.Removals.Kind == RemovalOnItsWay)
 	set(headOnlySettled, m.Removals.Kind == OnlySettled)
-	set(headSingleClaims, m.SingleClaims)
+	set(headContested, m.HasContested)
+	set(headConflictIndex, m.InConflictIndex)
 	set(headHearsay, m.HasHearsay)
 	set(headLasting, m.Lasting != 0)
 	set(headBesideKeys, m.BesideKeys)
@@ -210,7 +212,7 @@ func DecodeHead(key, b []byte) (*Head, error) {
 	}
 	m.HasStubs = version == headVersionStubs
 	m.HasHearsay = flags&headHearsay != 0
-	m.SingleClaims = flags&headSingleClaims != 0
+	m.HasContested, m.InConflictIndex = flags&headContested != 0, flags&headConflictIndex != 0
 	m.Vector = p.Vector()
 	m.Firsts = make([]uint64, 0, m.Vector.Len()+1)
 	for range m.Vector.Len() {

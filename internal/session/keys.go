@@ -16,6 +16,7 @@ const (
 	RecMessage     = 'i' // + id, of messages not named by their dot
 	RecPuts        = 'c' // + id, of messages that were put more than once
 	RecEdits       = 'd' // + id
+	RecContested   = 'K' // + kind of record and name: what may have a conflict, see contested.go
 	RecKey         = 'k' // + idempotency key
 	RecChat        = 'h' // + stamp and dot
 	RecRegister    = 'r' // + path

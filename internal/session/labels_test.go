@@ -62,7 +62,7 @@ func TestLabels(t *testing.T) {
 			for _, name := range names {
 				m, err := session.HeadAt(before, enginetest.Space, name)
 				if m != nil {
-					err = session.ListLabels(before, enginetest.Space, name, m.LabelHashes())
+					err = session.ListLabels(before, enginetest.Space, name, m.IndexHashes())
 				}
 				if err != nil {
 					rt.Fatal(err)

@@ -82,8 +82,8 @@ func TestPurgeLeavesNoRecord(t *testing.T) {
 var lookups = map[byte]bool{
 	session.RecMessage: true, session.RecKey: true, session.RecEpoch: true, session.RecCallID: true, session.RecResults: true, session.RecUnknown: true,
 	session.RecSystem: true, session.RecPin: true, session.RecWithdrawn: true,
-	session.RecSkip: true,
-	'W':             true, // what clients had seen. It decides only the listing, and digests have the order of the tree
+	session.RecSkip: true, session.RecContested: true,
+	'W': true, // what clients had seen. It decides only the listing, and digests have the order of the tree
 }
 
 // A record of a session counts in its digest and in its copy, unless it is a lookup.

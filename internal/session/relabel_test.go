@@ -56,7 +56,9 @@ func TestLabelsConverge(t *testing.T) {
 			}
 		}
 		a.Do("s", session.PatchLabels{Remove: []string{"x", "y"}})
-		if left := a.KeysBelow(session.LabelPrefixAll); len(left)+len(a.View("s").Labels) > 0 {
+		conflicts := string(session.LabelKey(enginetest.Space, session.ConflictsHash(), "s")) // the openings may differ
+		left := slices.DeleteFunc(a.KeysBelow(session.LabelPrefixAll), func(key string) bool { return key == conflicts })
+		if len(left)+len(a.View("s").Labels) > 0 {
 			rt.Fatalf("after the removal the index has %q, and the session %v", left, a.View("s").Labels)
 		}
 	})

@@ -73,7 +73,7 @@ const (
 // searchSessions gives a page of the sessions that are wanted. Exact matches come first, from the indexes and on
 // pages of their own, so they do not wait for a search through messages.
 func (a *api) searchSessions(ctx context.Context, space string, lq service.ListQuery, s *listSearch) (*sessionsPage, error) {
-	lq.From, lq.Until = s.from, s.til
+	lq.From, lq.Until, lq.Contested = s.from, s.til, s.conflicts
 	first := lq.After == ""
 	if s.phrase == "" || lq.ByName || !first && !strings.Contains(lq.After, ".") {
 		return a.scanSessions(ctx, space, lq, s)

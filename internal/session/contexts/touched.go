@@ -15,9 +15,7 @@ import (
 //
 // Below one path it reads at most MaxLeaves+1 live leaves, because a write that replaces that many is refused.
 func Touched(r session.Reader, space, sessionID string, m *session.Head, patch session.JSONObject) (session.ContextLeaves, error) {
-	t := toucher{r: r, space: space, session: sessionID, m: m, ContextLeaves: session.ContextLeaves{
-		Registers: map[string]conflict.Register{}, Counters: map[string]conflict.Counter{}, Sets: map[string]conflict.Set{},
-	}}
+	t := newToucher(r, space, sessionID, m)
 	t.spans = make([]span, 0, 4)
 	t.mark("", patch)
 	if err := t.read(t.spans); err != nil {
@@ -50,6 +48,12 @@ type toucher struct {
 	session.ContextLeaves
 	spans   []span
 	objects []patched
+}
+
+func newToucher(r session.Reader, space, sessionID string, m *session.Head) toucher {
+	return toucher{r: r, space: space, session: sessionID, m: m, ContextLeaves: session.ContextLeaves{
+		Registers: map[string]conflict.Register{}, Counters: map[string]conflict.Counter{}, Sets: map[string]conflict.Set{},
+	}}
 }
 
 // patched is an object in a patch that has members.

@@ -8,13 +8,13 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 )
 
-// labelled returns the sessions behind a place that match a query with a label, by activity. It gives at most one more
+// labelled returns the sessions behind a place that match an indexed query, by activity. It gives at most one more
 // than the query's limit. The result is false if more than most sessions have the label, or if there is no index.
 func labelled(r session.Reader, space string, q *ListQuery, after place, most int) (list []place, ok bool, err error) {
 	if listed, err := session.HasLabels(r); err != nil || !listed {
 		return nil, false, err
 	}
-	names, err := labelledNames(r, space, q.Label, "", most+1)
+	names, err := labelledNames(r, space, q.hash(), "", most+1)
 	if err != nil || len(names) > most {
 		return nil, false, err
 	}
@@ -43,9 +43,7 @@ func labelled(r session.Reader, space string, q *ListQuery, after place, most in
 }
 
 // labelledNames reads up to limit sessions with a label from the index, behind the one named after.
-func labelledNames(r session.Reader, space, label, after string, limit int) (names []string, err error) {
-	k, v := CutLabel(label)
-	hash := session.LabelHash(k + "=" + v)
+func labelledNames(r session.Reader, space string, hash session.Digest, after string, limit int) (names []string, err error) {
 	prefix := session.LabelPrefix(space, hash)
 	for e, err := range r.Scan(prefix, append(session.LabelKey(space, hash, after), 0), false) {
 		if err != nil {
@@ -58,10 +56,9 @@ func labelledNames(r session.Reader, space, label, after string, limit int) (nam
 	return names, nil
 }
 
-// byLabelAndName yields the sessions behind a name, by name. Among them are all that are shown and have the label,
-// which may be empty.
-func byLabelAndName(r session.Reader, space, label, after string) (iter.Seq2[place, error], error) {
-	if label == "" {
+// byLabelAndName yields the sessions behind a name, by name. Among them are all that match the query.
+func byLabelAndName(r session.Reader, space string, q *ListQuery, after string) (iter.Seq2[place, error], error) {
+	if !q.indexed() {
 		return byName(r, space, after), nil
 	}
 	if listed, err := session.HasLabels(r); err != nil || !listed {
@@ -69,7 +66,7 @@ func byLabelAndName(r session.Reader, space, label, after string) (iter.Seq2[pla
 	}
 	return func(yield func(place, error) bool) {
 		for {
-			names, err := labelledNames(r, space, label, after, namesAtOnce)
+			names, err := labelledNames(r, space, q.hash(), after, namesAtOnce)
 			if err != nil {
 				yield(place{}, err)
 				return

@@ -39,6 +39,8 @@ type ListQuery struct {
 	ByName bool      // instead of by activity
 	// WithCopies lists working copies too, whatever the label; see [session.SelectsWorkingCopies].
 	WithCopies bool
+	// Contested leaves out the sessions that cannot have conflicts; see [session.Head.MayHaveConflicts].
+	Contested bool
 	// Skips bounds the work for a page. After so many sessions that do not match, the page ends with a next, even
 	// if it is empty. 0 is no bound.
 	Skips int
@@ -53,7 +55,7 @@ type ListQuery struct {
 
 // matches reports whether a session passes the filters.
 func (q *ListQuery) matches(id string, m *session.Head) bool {
-	if m == nil || !m.Visible() {
+	if m == nil || !m.Visible() || q.Contested && !m.InConflictIndex {
 		return false
 	}
 	if at := m.Active().Time(); at.Before(q.From) || !q.Until.IsZero() && at.After(q.Until) {
@@ -66,6 +68,17 @@ func (q *ListQuery) matches(id string, m *session.Head) bool {
 		return false
 	}
 	return q.Label == "" || session.HasLabel(m.ShownLabels(), q.Label)
+}
+
+// indexed reports whether the label index has all sessions that match under one hash; see [ListQuery.hash].
+func (q *ListQuery) indexed() bool { return q.Label != "" || q.Contested }
+
+func (q *ListQuery) hash() session.Digest {
+	if q.Label == "" {
+		return session.ConflictsHash()
+	}
+	k, v := CutLabel(q.Label)
+	return session.LabelHash(k + "=" + v)
 }
 
 // start returns the place behind which a page by activity begins. It is zero for the front of the list.
@@ -177,7 +190,7 @@ func (page *listPage) addNamed() error {
 
 // fillByName adds the sessions behind a name: all, or those of which something came since the vector in the token.
 func (page *listPage) fillByName(after string) error {
-	sessions, err := byLabelAndName(page.r, page.space, page.q.Label, after)
+	sessions, err := byLabelAndName(page.r, page.space, &page.q, after)
 	if err != nil {
 		return err
 	}
@@ -240,7 +253,7 @@ func (page *listPage) byActivity(after place) iter.Seq2[place, error] {
 			}
 			return ok
 		}
-		if q.Label != "" && fromIndex() {
+		if q.indexed() && fromIndex() {
 			return
 		}
 		for bucket, err := range buckets(page.r, page.space, q.Recent, after) {
@@ -258,7 +271,7 @@ func (page *listPage) byActivity(after place) iter.Seq2[place, error] {
 					}
 					return
 				}
-				if after = p; q.Label != "" && most <= min(4*page.skipped, commonLabel) && fromIndex() {
+				if after = p; q.indexed() && most <= min(4*page.skipped, commonLabel) && fromIndex() {
 					return
 				}
 			}

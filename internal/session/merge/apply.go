@@ -187,6 +187,7 @@ type applier struct {
 	conflicts int    // see [Applied]
 	unsorted  bool   // the tree of messages must be built again
 	redacted  uint64 // slot of the message that op is the first to redact
+	touched   []Cell // see [applier.touch]
 
 	list func() error // keeps the listing; nil if the op does not touch it. See [applier.listLater]
 }
@@ -249,6 +250,9 @@ func (a *applier) apply() error {
 
 // saveHead stores the session's head record, and its entries in the indexes of the space.
 func (a *applier) saveHead() error {
+	if err := a.keepConflicts(); err != nil {
+		return err
+	}
 	if err := session.Reindex(a.Tx, a.Op.Space, a.Op.Session, a.Head); err != nil {
 		return err
 	}
@@ -336,6 +340,14 @@ func (a *applier) applyBody() error {
 		return a.unknown(x.Kind)
 	}
 	return fmt.Errorf("op %v has a body of type %T: %w", a.Op.Dot, a.Op.Body, session.ErrInvalid)
+}
+
+// applyAgain applies the body of an op that is in the log, as a part of the present op.
+func (a *applier) applyAgain(op *session.Op, slot uint64) error {
+	again := applier{Tx: a.Tx, Head: a.Head, Op: op, slot: slot}
+	err := again.applyBody()
+	a.touched = append(a.touched, again.touched...)
+	return err
 }
 
 func (a *applier) open(x *session.Open) error {

@@ -95,33 +95,13 @@ func (a *applier) claim(x *session.Claim) error {
 	if err != nil {
 		return err
 	}
-	if err := a.noteSingleClaims(x.Key, l); err != nil {
-		return err
-	}
+	a.touch(session.RecTool, x.Key)
 	at, _ := l.Find(a.Op.Dot)
 	c := session.StoredClaim{Dot: a.Op.Dot}
 	if a.Op.Deps.Covers(x.Over) {
 		c.Over = x.Over
 	}
 	return a.putLedger(x.Key, slices.Insert(l, at, c))
-}
-
-// noteSingleClaims keeps [session.Head.SingleClaims] when a ledger gets a claim. The flag spares each read of the session the
-// search for conflicts in the ledgers, of which each approval adds one.
-func (a *applier) noteSingleClaims(key string, before session.Ledger) error {
-	m := a.Head
-	if !session.IsApprovalKey(key) {
-		m.SingleClaims = m.SingleClaims && len(before) == 0
-		return nil
-	}
-	if m.SingleClaims || len(before) > 0 {
-		return nil
-	}
-	ledgers, err := session.ScanNamed(a.Tx, a.Op.Space, a.Op.Session, session.RecTool, session.LedgerDecoder)
-	m.SingleClaims = !slices.ContainsFunc(session.SortedKeys(ledgers), func(key string) bool {
-		return len(ledgers[key]) > 1 && !session.IsApprovalKey(key)
-	})
-	return err
 }
 
 // complete notes the outcome of a claim that its author had seen.

@@ -13,6 +13,7 @@ import (
 type binaryAppender interface{ AppendBinary([]byte) []byte }
 
 func (a *applier) store(kind byte, path string, v binaryAppender) error {
+	a.touch(kind, path)
 	if err := session.PutEncoded(a.Tx, session.NamedKey(a.Op.Space, a.Op.Session, kind, path), v.AppendBinary); err != nil {
 		return fmt.Errorf("store context at %q: %w", path, err)
 	}

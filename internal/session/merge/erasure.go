@@ -99,7 +99,7 @@ func (a *applier) noteEmptied() error {
 // erase resets the head, and keeps only which ops were applied. [Purge] deletes the other records.
 func (a *applier) erase(x session.Erase) error {
 	m := a.Head
-	if err := unlistLabels(a.Tx, a.Op.Space, a.Op.Session, m.LabelHashes()); err != nil {
+	if err := unlistLabels(a.Tx, a.Op.Space, a.Op.Session, m.IndexHashes()); err != nil {
 		return err
 	}
 	if m.Replacing {

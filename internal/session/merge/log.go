@@ -27,6 +27,7 @@ func (a *applier) putLocated(id string, at session.Location) error {
 	if len(at.Puts) == 1 {
 		return nil
 	}
+	a.touch(session.RecPuts, id)
 	b = binary.AppendUvarint(nil, uint64(len(at.Puts)))
 	for _, dot := range at.Puts {
 		b = session.PackDot(b, dot)

@@ -239,6 +239,7 @@ func (a *applier) change(id string, alter func(*session.StoredEdits)) error {
 		return err
 	}
 	a.Head.HasEdits = true
+	a.touch(session.RecEdits, id)
 	e, err := session.EditsAt(a.Tx, space, sessionID, id)
 	if err != nil {
 		return fmt.Errorf("read edits of message %s: %w", id, err)

@@ -207,7 +207,7 @@ func forget(tx session.Tx, space, sessionID string) error {
 		if err := session.MoveKey(tx, m.OverIndex, 0, func(n uint64) []byte { return session.OverKey(n, space, sessionID) }); err != nil {
 			return err
 		}
-		if err := unlistLabels(tx, space, sessionID, m.LabelHashes()); err != nil {
+		if err := unlistLabels(tx, space, sessionID, m.IndexHashes()); err != nil {
 			return err
 		}
 	}

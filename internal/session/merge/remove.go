@@ -147,6 +147,9 @@ func (a *applier) removeMessages(x *session.Remove, list []*placed, note *sessio
 
 // unlistMessage deletes the records that a message has under its id.
 func (a *applier) unlistMessage(p *placed) error {
+	if a.Head.HasContested { // else the message has no mark to lose
+		a.touch(session.RecEdits, p.id)
+	}
 	if p.entry.Edited {
 		if err := a.keepRedactions(p.id); err != nil {
 			return err
@@ -225,7 +228,7 @@ func (a *applier) replay(from uint64, part func(*session.Op) session.Body) error
 			continue
 		}
 		repeats, err := session.RepeatsOf(a.Tx, &op)
-		if err = errors.Join(err, (&applier{Tx: a.Tx, Head: a.Head, Op: &again, slot: slot}).applyBody()); err != nil {
+		if err = errors.Join(err, a.applyAgain(&again, slot)); err != nil {
 			return err
 		}
 		if len(repeats) > 0 && MergesByOrder(op.Body) {
@@ -341,6 +344,7 @@ func thin[T binaryAppender](a *applier, kind byte, has *bool, decode session.Rec
 			a.Head.NotePath(name)
 		}
 		if *has = *has || some; !some {
+			a.touch(kind, name)
 			err = a.Tx.Delete(a.key(kind, name))
 		} else if !bytes.Equal(v.AppendBinary(nil), all[name].AppendBinary(nil)) {
 			err = a.store(kind, name, v)

@@ -245,8 +245,7 @@ func (r *repeatMerge) refill(w session.RetriedWrite) error {
 			return err
 		}
 	}
-	again := applier{Tx: r.Tx, Head: r.Head, Op: &op}
-	return again.applyBody()
+	return r.applyAgain(&op, 0)
 }
 
 // clear removes the items of the writes that w follows from the cells that it clears.

@@ -26,8 +26,7 @@ func headConflicts(m *session.Head) []session.Conflict {
 	if len(opened.Others) > 0 {
 		all = append(all, opened)
 	}
-	clears := func(move conflict.Move) bool { return move.To == session.Initialized } // a clearing contests no concurrent write
-	if others := slices.DeleteFunc(slices.Clone(m.Life.Others()), clears); len(others) > 0 {
+	if others := m.OutrankedMoves(); len(others) > 0 {
 		c := session.Conflict{Kind: "state", Shown: moveVariant(m.Life.Moves[0])}
 		for _, o := range others {
 			v := moveVariant(o)
@@ -87,77 +86,56 @@ func putVariant(op *session.Op) session.Variant {
 
 // messageConflicts lists, by message id, edits that lost against others, then
 // puts of one message that differ. Redacted messages have no conflicts.
-func messageConflicts(r session.Reader, space, sessionID string, m *session.Head) ([]session.Conflict, error) {
-	var conflicts []session.Conflict
-	if m.HasEdits {
-		done, err := session.ScanNamed(r, space, sessionID, session.RecEdits, session.EditsDecoder)
-		if err != nil {
-			return nil, err
-		}
-		for _, id := range session.SortedKeys(done) {
-			e := done[id]
-			for _, reg := range []conflict.Register{e.Content, e.Metadata} {
-				c, ok := contexts.RegisterConflict("message", id, reg)
-				if !ok {
-					continue
-				}
-				redacted, err := isRedacted(r, space, sessionID, m, id)
-				if err != nil {
-					return nil, err
-				}
-				if !redacted {
-					conflicts = append(conflicts, c)
-				}
-			}
-		}
+func messageConflicts(src *session.Source) (conflicts []session.Conflict, _ error) {
+	ids, err := src.Contested(session.RecEdits)
+	if err != nil {
+		return nil, err
 	}
-	if m.PutAgain {
-		puts, err := session.ScanNamed(r, space, sessionID, session.RecPuts, session.DotsDecoder)
+	for _, id := range ids {
+		edits, err := session.EditsAt(src.Reader, src.Space, src.Session, id)
 		if err != nil {
 			return nil, err
 		}
-		for _, id := range session.SortedKeys(puts) {
-			redacted, err := isRedacted(r, space, sessionID, m, id)
-			if err != nil {
-				return nil, err
-			}
-			if redacted {
-				continue
-			}
-			c, err := putsConflict(r, space, id, puts[id])
-			if err != nil {
-				return nil, err
-			}
-			if len(c.Others) > 0 {
+		puts, redacted, err := putsOfMessage(src, id)
+		if err != nil {
+			return nil, err
+		}
+		if redacted || edits.Redacted {
+			continue
+		}
+		for _, reg := range []conflict.Register{edits.Content, edits.Metadata} {
+			if c, ok := contexts.RegisterConflict("message", id, reg); ok {
 				conflicts = append(conflicts, c)
 			}
 		}
+		if len(puts) < 2 {
+			continue
+		}
+		c, err := putsConflict(src.Reader, src.Space, id, puts)
+		if err != nil {
+			return nil, err
+		}
+		if len(c.Others) > 0 {
+			conflicts = append(conflicts, c)
+		}
 	}
-	slices.SortStableFunc(conflicts, contexts.ByPath)
 	return conflicts, nil
 }
 
-// isRedacted reports whether the node knows of a redaction of a message. A put that another node has emptied proves one,
-// and can arrive before it.
-func isRedacted(r session.Reader, space, sessionID string, m *session.Head, id string) (bool, error) {
-	edits, err := session.EditsAt(r, space, sessionID, id)
-	if err != nil || edits.Redacted {
-		return edits.Redacted, err
-	}
-	at, _, err := session.LocateMessage(r, space, sessionID, m, id)
+// putsOfMessage returns the puts of a message, and whether one of them is emptied. A put that another node has emptied
+// proves a redaction, and can arrive before it.
+func putsOfMessage(src *session.Source, id string) (puts []vclock.Dot, emptied bool, _ error) {
+	at, _, err := session.LocateMessage(src.Reader, src.Space, src.Session, src.Head, id)
 	if err != nil || at.Row != nil { // the op of a message in a stub is not here
-		return false, err
+		return nil, false, err
 	}
 	for _, dot := range at.Puts {
-		put, _, err := session.OutlineAt(r, space, dot)
-		if err != nil {
-			return false, err
-		}
-		if put.Fate != session.Intact {
-			return true, nil
+		put, _, err := session.OutlineAt(src.Reader, src.Space, dot)
+		if err != nil || put.Fate != session.Intact {
+			return nil, err == nil, err
 		}
 	}
-	return false, nil
+	return at.Puts, false, nil
 }
 
 const ReasonPutAgain = "put again; a put of earlier stamp stands"
@@ -193,20 +171,20 @@ func hasValue(c *session.Conflict, v session.Variant) bool {
 }
 
 // toolConflicts lists the tool calls that more than one holds a claim of.
-func toolConflicts(r session.Reader, space, sessionID string, m *session.Head) ([]session.Conflict, error) {
-	if !m.HasTools || m.SingleClaims {
-		return nil, nil
-	}
-	ledgers, err := session.ScanNamed(r, space, sessionID, session.RecTool, session.LedgerDecoder)
+func toolConflicts(src *session.Source) (conflicts []session.Conflict, _ error) {
+	keys, err := src.Contested(session.RecTool)
 	if err != nil {
 		return nil, err
 	}
-	var conflicts []session.Conflict
-	for _, key := range session.SortedKeys(ledgers) {
-		if len(ledgers[key]) < 2 || session.IsApprovalKey(key) {
+	for _, key := range keys {
+		l, err := session.LedgerAt(src.Reader, src.Space, src.Session, key)
+		if err != nil {
+			return nil, err
+		}
+		if len(l) < 2 {
 			continue
 		}
-		t, err := toolIn(&session.Source{Reader: r, Space: space, Session: sessionID, Head: m}, key, ledgers[key])
+		t, err := toolIn(src, key, l)
 		if err != nil {
 			return nil, err
 		}

@@ -23,7 +23,7 @@ func View(r session.Reader, space, sessionID string) (session.Document, error) {
 	return ViewOf(r, space, sessionID, m)
 }
 
-// Overview is [View] without the conflicts. Finding those takes a read for each message that was ever edited or redacted.
+// Overview is [View] without the conflicts, so it reads no ops.
 func Overview(r session.Reader, space, sessionID string) (session.Document, error) {
 	m, err := session.ShownHead(r, space, sessionID)
 	if err != nil {
@@ -78,11 +78,12 @@ func ViewOf(r session.Reader, space, sessionID string, m *session.Head) (session
 		return session.Document{}, err
 	}
 	shown, conflicts := contexts.Render(&l)
-	about, err := messageConflicts(r, space, sessionID, m)
+	src := &session.Source{Reader: r, Space: space, Session: sessionID, Head: m}
+	about, err := messageConflicts(src)
 	if err != nil {
 		return session.Document{}, err
 	}
-	claims, err := toolConflicts(r, space, sessionID, m)
+	claims, err := toolConflicts(src)
 	if err != nil {
 		return session.Document{}, err
 	}

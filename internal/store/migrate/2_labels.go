@@ -31,7 +31,7 @@ func addMissingLabels(tx session.Tx, space, id string) (records int, _ error) {
 	if err != nil || m == nil {
 		return 0, err
 	}
-	labels := m.LabelHashes()
+	labels := m.IndexHashes()
 	return len(labels), session.EachLabel(space, id, labels, func(key []byte) error {
 		entry, _, err := storeread.Optional(tx, key)
 		if err != nil || entry != nil {

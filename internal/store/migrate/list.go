@@ -37,6 +37,7 @@ var all = list{
 	{number: 18, name: "take away the labels that came back", atStart: judgeDefaults},
 	{number: 19, name: "note the content that was only hidden", inBackground: noteRedacted},
 	{number: 20, name: "index pinned messages", inBackground: indexPins},
+	{number: 21, name: "mark the conflicts of sessions", atStart: markConflicts},
 }
 
 type list []migration

@@ -42,6 +42,9 @@ func (s *Set) List(r session.Reader, node, space string, q listing.ListQuery) (d
 	if err != nil {
 		return nil, "", err
 	}
+	if s.Of(space, "") != nil { // the index of r lacks the conflicts that these sessions have in memory
+		q.Contested = false
+	}
 	docs = []session.Document{}
 	for limit := q.Limit; ; q.Limit = limit - len(docs) {
 		var page []session.Document

@@ -81,11 +81,12 @@ func restoreCopy(t *testing.T, s *store.Store) *store.Store {
 	return restored
 }
 
-// migratedSession is what migrations 14 and 15 store about a session.
+// migratedSession is what migrations 14, 15 and 21 store about a session.
 type migratedSession struct {
-	rank    string
-	systems string // the slots of the system messages
-	notice  bool   // of replaced values
+	rank      string
+	systems   string // the slots of the system messages
+	notice    bool   // of replaced values
+	conflicts string // the marks, and whether the index has the session
 }
 
 // migrateAndRepair runs all migrations, and returns the sessions. It checks that a rebuild of each finds nothing more.
@@ -106,7 +107,7 @@ func migrateAndRepair(t *testing.T, s *store.Store) map[string]migratedSession {
 				before := readMigrated(t, tx, space, id)
 				must(t, repair.RebuildSession(tx, space, id))
 				after := readMigrated(t, tx, space, id)
-				if after.rank != before.rank || after.systems != before.systems || after.notice && !before.notice {
+				if after.rank != before.rank || after.systems != before.systems || after.conflicts != before.conflicts || after.notice && !before.notice {
 					t.Errorf("session %s is %+v after the migrations, and %+v after a repair", id, before, after)
 				}
 				migrated[space+"/"+id] = before
@@ -134,7 +135,14 @@ func readMigrated(t *testing.T, r session.Reader, space, id string) migratedSess
 	}
 	notice, err := r.Get(session.Replacement{Space: space, Session: id}.Key())
 	must(t, err)
-	return migratedSession{rank: fmt.Sprint(m.Top), systems: systems.String(), notice: notice != nil}
+	listed, err := r.Get(session.LabelKey(space, session.ConflictsHash(), id))
+	must(t, err)
+	conflicts := []any{listed != nil}
+	for e, err := range r.Scan(session.NamedKey(space, id, session.RecContested, ""), nil, false) {
+		must(t, err)
+		conflicts = append(conflicts, string(e.Key))
+	}
+	return migratedSession{rank: fmt.Sprint(m.Top), systems: systems.String(), notice: notice != nil, conflicts: fmt.Sprint(conflicts)}
 }
 
 func compareSessions(t *testing.T, what string, got, migrated map[string]migratedSession) {

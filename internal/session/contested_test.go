@@ -1,0 +1,344 @@
+package session_test
+
+import (
+	"errors"
+	"fmt"
+	"iter"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+
+	"pgregory.net/rapid"
+
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/enginetest"
+	"github.com/causeway-sync/causeway/internal/session/listing"
+	"github.com/causeway-sync/causeway/internal/session/merge"
+	"github.com/causeway-sync/causeway/internal/session/modelview"
+	"github.com/causeway-sync/causeway/internal/session/views"
+)
+
+func copyOfStore(tx *enginetest.Store) *enginetest.Store {
+	other := enginetest.NewStore()
+	other.Values = maps.Clone(tx.Values)
+	return other
+}
+
+// scannedConflicts is the slow twin of a view: it looks at each edited message, each repeated put and each ledger.
+func scannedConflicts(t rapid.TB, r *enginetest.Replica, id string, m session.Head) []session.Conflict {
+	tx := copyOfStore(r.Tx)
+	for kind, mark := range map[byte]byte{session.RecEdits: session.RecEdits, session.RecPuts: session.RecEdits, session.RecTool: session.RecTool} {
+		prefix := string(session.NamedKey(enginetest.Space, id, kind, ""))
+		for _, key := range r.KeysBelow(prefix) {
+			if name := key[len(prefix):]; kind != session.RecTool || !session.IsApprovalKey(name) {
+				tx.Values[string(session.ContestedKey(enginetest.Space, id, mark, name))] = []byte{}
+			}
+		}
+	}
+	m.HasContested = true
+	doc, err := views.ViewOf(tx, enginetest.Space, id, &m)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return doc.Conflicts
+}
+
+// checkConflicts compares the marks and the index of a replica with what a scan of its records gives.
+func checkConflicts(t rapid.TB, r *enginetest.Replica) {
+	names, err := session.SessionNames(r.Tx, enginetest.Space, "", 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	byName := enginetest.AllListed(t, r.Tx, listing.ListQuery{Contested: true, ByName: true, Limit: 1})
+	byActivity := enginetest.AllListed(t, r.Tx, listing.ListQuery{Contested: true, Limit: 1})
+	if slices.Sort(byActivity); !slices.Equal(byName, byActivity) {
+		t.Fatalf("%s lists %v by name, and %v by activity", r.Origin, byName, byActivity)
+	}
+	anew := copyOfStore(r.Tx)
+	_, err = session.ClearPrefix(anew, session.LabelPrefix(enginetest.Space, session.ConflictsHash()), -1)
+	for _, id := range names {
+		m, unread := session.HeadAt(r.Tx, enginetest.Space, id)
+		if err := errors.Join(err, unread); err != nil {
+			t.Fatal(err)
+		}
+		if m.Visible() {
+			want := scannedConflicts(t, r, id, *m)
+			if got, want := enginetest.Marshal(r.TB, r.View(id).Conflicts), enginetest.Marshal(r.TB, want); got != want {
+				t.Fatalf("%s shows the conflicts %s in %s, a scan finds %s", r.Origin, got, id, want)
+			}
+			redactionOnItsWay := m.PutAgain && m.HasContested && len(want) == 0 // an emptied put cannot be compared
+			if listed := slices.Contains(byName, id); listed != (len(want) > 0) && !redactionOnItsWay {
+				t.Fatalf("%s lists %s: %v, and it has the conflicts %s", r.Origin, id, listed, enginetest.Marshal(r.TB, want))
+			}
+		}
+		if !m.Erased {
+			m.HasContested, m.InConflictIndex = false, false
+			_, err = session.ClearPrefix(anew, session.NamedKey(enginetest.Space, id, session.RecContested, ""), -1)
+			err = errors.Join(err, session.PutHead(anew, enginetest.Space, id, m))
+			_, unread = merge.FindConflicts(anew, enginetest.Space, id)
+		}
+		if err := errors.Join(err, unread); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if !maps.EqualFunc(anew.Values, r.Tx.Values, slices.Equal) {
+		t.Fatalf("%s has the records %q, a scan makes %q", r.Origin, session.SortedKeys(r.Tx.Values), session.SortedKeys(anew.Values))
+	}
+}
+
+// contestedHistory adds retries, removals and rebuilds to a history with claims.
+type contestedHistory struct{ ledgerHistory }
+
+func (h *contestedHistory) step() {
+	t := h.T
+	r := rapid.SampledFrom(h.Rs).Draw(t, "replica")
+	other := rapid.SampledFrom(h.Rs).Draw(t, "other")
+	try := func(r *enginetest.Replica, do session.Action) { // a refusal is fine
+		_, _ = r.Try(session.Command{Session: "s", Do: do})
+	}
+	switch rapid.Uint64().Draw(t, "step") * 0x9e3779b97f4a7c15 >> 32 % 16 { // rapid prefers small numbers
+	case 0, 1:
+		h.History.Step()
+	case 2:
+		ask := session.ClaimTool{Tool: "f", By: h.pick("by", []string{"p", "q"})}
+		if dots := h.claims(r); len(dots) > 0 && rapid.Bool().Draw(t, "over") {
+			ask.Over = new(rapid.SampledFrom(dots).Draw(t, "claim"))
+		}
+		try(r, ask)
+		try(other, session.ClaimTool{Tool: "f", By: "p"})
+	case 3, 4:
+		try(r, h.ItemAction())
+		try(other, h.ItemAction())
+	case 5:
+		do, key := h.ItemAction(), h.Value()
+		_, _ = r.Keyed("s", key, do)
+		try(other, h.ItemAction())
+		_, _ = other.Keyed("s", key, do)
+	case 6:
+		d := enginetest.Say("same")
+		d.ID = h.pick("id", []string{"m", "x", "y"})
+		try(r, session.Append{Messages: []session.Draft{d}})
+		d.Content = []byte(h.pick("content", []string{`"same"`, `"other"`}))
+		try(other, session.Append{Messages: []session.Draft{d}})
+	case 7:
+		id := h.AnyMessage(r, "s")
+		try(r, session.EditMessage{ID: id, Content: []byte(h.Value())})
+		try(other, session.EditMessage{ID: id, Content: []byte(h.Value())})
+	case 8:
+		try(r, session.RedactMessage{ID: h.AnyMessage(r, "s")})
+	case 9:
+		_ = r.Rewrite("s", "", &session.Rewrite{Compacts: true, Replaces: []string{h.AnyMessage(r, "s")}}, enginetest.Say("summary"))
+	case 10:
+		try(r, session.ClearSession{})
+	case 11:
+		if err := merge.Rebuild(r.Tx, enginetest.Space, "s"); err != nil {
+			t.Fatal(err)
+		}
+	case 12:
+		r.Scrub("s")
+	case 13:
+		enginetest.SyncAll(h.Rs...)
+	default:
+		r.PullAll(other)
+	}
+}
+
+// The marks and the index are what a scan finds, whatever has happened to a session.
+func TestKeptConflictsEqualAScan(t *testing.T) {
+	t.Parallel()
+	rapid.Check(t, func(rt *rapid.T) {
+		a, b, c := enginetest.Indexed(t)
+		h := &contestedHistory{ledgerHistory{toolHistory{enginetest.History{T: rt, Rs: []*enginetest.Replica{a, b, c}}}}}
+		check := func() {
+			for _, r := range h.Rs {
+				checkConflicts(rt, r)
+			}
+		}
+		a.Do("s", session.OpenSession{})
+		a.Do("s", session.Append{Messages: []session.Draft{{ID: "m", Role: "user", Content: []byte(`"m"`)}}})
+		enginetest.SyncAll(h.Rs...)
+		for range rapid.IntRange(10, 30).Draw(rt, "steps") {
+			h.step()
+			check()
+		}
+		enginetest.SyncAll(h.Rs...)
+		check()
+		_, _ = a.Try(session.Command{Session: "s", Do: session.EraseSession{}})
+		enginetest.SyncAll(h.Rs...)
+		check()
+	})
+}
+
+// withConflict returns a replica whose session s has two concurrent edits of the message m.
+func withConflict(t *testing.T) *enginetest.Replica {
+	a, b, _ := enginetest.Indexed(t)
+	a.Do("s", session.OpenSession{})
+	a.Do("s", session.Append{Messages: []session.Draft{{ID: "m", Role: "user", Content: []byte(`"m"`)}}})
+	b.PullAll(a)
+	a.Do("s", session.EditMessage{ID: "m", Content: []byte(`"a"`)})
+	b.Do("s", session.EditMessage{ID: "m", Content: []byte(`"b"`)})
+	a.PullAll(b)
+	return a
+}
+
+func TestErasureLeavesNoConflict(t *testing.T) {
+	t.Parallel()
+	r := withConflict(t)
+	left := func() []string {
+		return slices.Concat(r.KeysBelow(session.LabelPrefixAll), r.KeysBelow(string(session.NamedKey(enginetest.Space, "s", session.RecContested, ""))))
+	}
+	if got := left(); len(got) != 2 {
+		t.Fatalf("a conflict has the records %q, want a mark and an entry of the index", got)
+	}
+	r.Do("s", session.EraseSession{})
+	r.PurgeAll("s")
+	if got := left(); len(got) > 0 {
+		t.Errorf("%q are left", got)
+	}
+}
+
+// A damaged record next to a written one holds up no op, and hides no conflict.
+func TestDamageCountsAsContested(t *testing.T) {
+	t.Parallel()
+	a, b, _ := enginetest.Indexed(t)
+	a.Do("s", session.OpenSession{})
+	b.PullAll(a)
+	a.Do("s", enginetest.Patch(`{"a":{"b":1}}`))
+	b.Do("s", enginetest.Patch(`{"a":2}`))
+	a.Tx.Broken[string(session.NamedKey(enginetest.Space, "s", session.RecRegister, "/a/b"))] = true
+	a.PullAll(b)
+	if _, _, err := listing.List(a.Tx, enginetest.Space, listing.ListQuery{Contested: true}); !errors.Is(err, session.ErrCorrupt) {
+		t.Fatalf("the list of conflicts gives %v, want the damage", err)
+	}
+	a.Tx.Broken = map[string]bool{}
+	if err := merge.Rebuild(a.Tx, enginetest.Space, "s"); err != nil {
+		t.Fatal(err)
+	}
+	checkConflicts(t, a)
+}
+
+// countedStore counts the records that are read, by a lookup or in a scan.
+type countedStore struct {
+	*enginetest.Store
+	scanned int
+}
+
+func (c *countedStore) Scan(prefix, from []byte, reverse bool) iter.Seq2[session.Entry, error] {
+	return func(yield func(session.Entry, error) bool) {
+		for e, err := range c.Store.Scan(prefix, from, reverse) {
+			c.scanned++
+			if !yield(e, err) {
+				return
+			}
+		}
+	}
+}
+
+// readsOf returns how many records a call reads.
+func readsOf(t *testing.T, r *enginetest.Replica, call func(tx session.Tx) error) int {
+	t.Helper()
+	tx, before := &countedStore{Store: r.Tx}, r.Tx.Gets
+	if err := call(tx); err != nil {
+		t.Fatal(err)
+	}
+	return tx.scanned + r.Tx.Gets - before
+}
+
+// callCosts returns the reads of everyday calls in a session that has one conflict, and has collected n of each: edits,
+// redactions, messages that two sites have put, and tool calls.
+func callCosts(t *testing.T, n int) map[string]int {
+	r, b := withConflict(t), enginetest.NewReplica(t, "c")
+	b.PullAll(r)
+	for i := range n {
+		twice := session.Append{Messages: []session.Draft{{ID: fmt.Sprint("twice", i), Role: "user", Content: []byte(`"same"`)}}}
+		r.Do("s", twice)
+		b.Do("s", twice)
+	}
+	r.PullAll(b)
+	call := func(id string) session.Draft { return enginetest.Call(`[{"id":"` + id + `","name":"f"}]`) }
+	for i := range n {
+		id := fmt.Sprint("c", i)
+		r.Do("s", session.Append{Messages: []session.Draft{{ID: "e" + id, Role: "user", Content: []byte(`"a"`)}, {ID: "r" + id, Role: "user", Content: []byte(`"a"`)}, call(id)}})
+		r.Do("s", session.EditMessage{ID: "e" + id, Content: []byte(`"b"`)})
+		r.Do("s", session.RedactMessage{ID: "r" + id})
+		claim := r.Do("s", session.ClaimTool{Call: id, By: "w"}).Ops[0].Dot
+		claim = r.Do("s", session.ClaimTool{Call: id, By: "v", Over: &claim}).Ops[0].Dot
+		r.Do("s", session.CompleteTool{Claim: claim, Result: []byte(`1`)})
+		r.Do("s", session.Append{Messages: []session.Draft{enginetest.ResultOf(id, "f", "1")}})
+	}
+	costs := map[string]int{}
+	write := func(name string, do session.Action) (w session.Written) {
+		costs[name] = readsOf(t, r, func(tx session.Tx) (err error) {
+			env := r.Env()
+			env.Emit = func(op session.Op) error {
+				bytes := enginetest.Encode(t, &op)
+				r.Feeds[r.Origin] = append(r.Feeds[r.Origin], bytes)
+				done, err := merge.Apply(tx, op)
+				return errors.Join(err, r.Put(&op, session.Record{Slot: done.Slot, Bytes: bytes}))
+			}
+			w, err = r.Author(tx, env, session.Command{Space: enginetest.Space, Session: "s", Do: do})
+			return err
+		})
+		return w
+	}
+	write("append", session.Append{Messages: []session.Draft{{ID: "last", Role: "user", Content: []byte(`"a"`)}, call("new")}})
+	write("edit", session.EditMessage{ID: "last", Content: []byte(`"b"`)})
+	claim := write("claim", session.ClaimTool{Call: "new", By: "w"}).Ops[0].Dot
+	write("claim by arguments", session.ClaimTool{Tool: "f", By: "w"})
+	write("complete", session.CompleteTool{Claim: claim, Result: []byte(`1`)})
+	write("result", session.Append{Messages: []session.Draft{enginetest.ResultOf("new", "f", "1")}})
+	write("redact", session.RedactMessage{ID: "last"})
+	write("patch", enginetest.Patch(`{"a":1}`))
+	costs["show"] = readsOf(t, r, func(tx session.Tx) error {
+		doc, err := views.View(tx, enginetest.Space, "s")
+		if len(doc.Conflicts) != 1 {
+			t.Errorf("the conflicts are %v, want one", doc.Conflicts)
+		}
+		return err
+	})
+	costs["list"] = readsOf(t, r, func(tx session.Tx) error {
+		_, _, err := listing.List(tx, enginetest.Space, listing.ListQuery{})
+		return err
+	})
+	costs["last messages"] = readsOf(t, r, func(tx session.Tx) error {
+		_, _, err := modelview.Messages(tx, enginetest.Space, "s", session.Query{Tail: true, Limit: 5})
+		return err
+	})
+	costs["view for a model"] = readsOf(t, r, func(tx session.Tx) error {
+		_, err := modelview.Page(tx, enginetest.Space, "s", session.Query{Tail: true, Limit: 5})
+		return err
+	})
+	return costs
+}
+
+func TestCallsCostTheSameInALongSession(t *testing.T) {
+	t.Parallel()
+	short, long := callCosts(t, 70), callCosts(t, 280)
+	for _, name := range session.SortedKeys(short) {
+		if long[name] > short[name] {
+			t.Errorf("%s takes %d reads in a short session, and %d in a long one", name, short[name], long[name])
+		}
+	}
+}
+
+func TestListOfConflictsCostsItsSessions(t *testing.T) {
+	t.Parallel()
+	reads := func(others int, byName bool) int {
+		r := withConflict(t)
+		for i := range others {
+			r.Do(fmt.Sprint("other", i), session.OpenSession{Context: []byte(`{"a":1}`)})
+		}
+		return readsOf(t, r, func(tx session.Tx) error {
+			if ids := enginetest.AllListed(t, tx, listing.ListQuery{Contested: true, ByName: byName, Limit: 50}); strings.Join(ids, " ") != "s" {
+				t.Errorf("the sessions with conflicts are %v, want s", ids)
+			}
+			return nil
+		})
+	}
+	for _, byName := range []bool{false, true} {
+		if few, many := reads(10, byName), reads(300, byName); few != many {
+			t.Errorf("by name: %v; the list takes %d reads among 10 sessions, and %d among 300", byName, few, many)
+		}
+	}
+}
