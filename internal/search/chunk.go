@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"errors"
 
+	"golang.org/x/text/unicode/norm"
 	"google.golang.org/protobuf/encoding/protowire"
 )
 
@@ -34,38 +35,51 @@ func (o omission) names() (names []string) {
 
 // entry is what a search needs of one slot.
 type entry struct {
-	slot       uint64
-	at         int64 // milliseconds since 1970
-	omitted    omission
-	role, text []byte // the text is folded
+	slot    uint64
+	at      int64 // milliseconds since 1970
+	omitted omission
+	role    []byte
+	text    []byte      // folded; see [chunk.unpack]
+	length  int         // of the text
+	counts  []termCount // see [chunk.count]
 }
 
-// chunk is one search record. Its key has its first slot. The value has a header, the last slot, and then the fields of
-// each entry. Numbers are varints, and the header and texts follow their length. The header is [folding]; if there are
-// small chunks before this one, a zero byte and their fields follow.
+// Layout names the form of a record, and the rules by which a message becomes folded text. Change its number with either, so
+// with [Fold], and when modelapi.SearchText finds other text in a message. Records of another layout are made again.
+const Layout = "4/" + norm.Version
+
+// chunk is one search record. Its key has its first slot. The value has a header, the last slot, the fields of [packedTexts],
+// and then the other fields of each entry. Numbers are varints, and bytes follow their length. The header is [Layout]; if there
+// are small chunks before this one, a zero byte and their fields follow.
 type chunk struct {
 	first, last uint64
-	entries     []entry // by slot
-	before      []part  // the small chunks right before this one, so that an update need not read them
-	refolded    bool    // the record has an earlier folding
+	entries     []entry     // by slot
+	texts       packedTexts // of the entries, in a chunk that was decoded
+	before      []part      // the small chunks right before this one, so that an update need not read them
+	earlier     bool        // the record has an earlier layout, in which texts are not packed
 }
 
-// chunkBytes is the size at which a chunk ends.
+// chunkBytes is the [chunk.size] at which a chunk ends.
 const chunkBytes = 32 << 10
 
-// size returns about how many bytes the entries take in a record.
-func (c *chunk) size() (size uint64) {
+// size returns about how many bytes an entry takes with its text unpacked.
+func (e *entry) size() uint64 {
 	const numberBytes = 12
-	for _, e := range c.entries {
-		if len(e.text) > 0 || e.omitted&^omitHistory != 0 {
-			size += uint64(numberBytes + len(e.role) + len(e.text))
-		}
+	if e.length == 0 && e.omitted&^omitHistory == 0 {
+		return 0
+	}
+	return uint64(numberBytes + len(e.role) + e.length)
+}
+
+func (c *chunk) size() (size uint64) {
+	for i := range c.entries {
+		size += c.entries[i].size()
 	}
 	return size
 }
 
 func (c *chunk) header() []byte {
-	header := []byte(folding)
+	header := []byte(Layout)
 	if len(c.before) > 0 {
 		header = append(header, 0)
 	}
@@ -75,57 +89,140 @@ func (c *chunk) header() []byte {
 	return header
 }
 
-// errStaleRecords says that the records of a session are damaged, or of an unknown folding.
+// errStaleRecords says that the records of a session are damaged, or of an unknown layout.
 var errStaleRecords = errors.New("the search records must be made again")
 
-// encode returns the records for a chunk of any size, by their first slots. It leaves out the entries that say nothing.
+// encode returns the records for an unpacked chunk of any size, by their first slots. It leaves out the entries that say nothing.
 func (c *chunk) encode(records map[uint64][]byte) {
-	var body []byte
-	first, header, away := c.first, c.header(), false
-	end := func(last uint64) {
-		records[first] = append(binary.AppendUvarint(protowire.AppendBytes(nil, header), last), body...)
-		first, header, body = last+1, []byte(folding), nil
-	}
+	one, size, away := chunk{first: c.first, before: c.before}, uint64(0), false
 	for _, e := range c.entries {
-		if len(e.text) == 0 && (e.omitted == 0 || e.omitted == omitHistory && away) {
+		if e.length == 0 && (e.omitted == 0 || e.omitted == omitHistory && away) {
 			continue
 		}
-		if away = away || e.omitted == omitHistory; len(body) > 0 && len(body)+len(e.text) > chunkBytes {
-			end(e.slot - 1)
+		if away = away || e.omitted == omitHistory; size > 0 && size+uint64(e.length) > chunkBytes {
+			one.last = e.slot - 1
+			records[one.first] = one.record()
+			one, size = chunk{first: e.slot}, 0
 		}
-		for _, n := range [...]uint64{e.slot, uint64(e.at), uint64(e.omitted)} {
-			body = binary.AppendUvarint(body, n)
-		}
-		body = protowire.AppendBytes(protowire.AppendBytes(body, e.role), e.text)
+		one.entries, size = append(one.entries, e), size+e.size()
 	}
-	end(c.last)
+	one.last = c.last
+	records[one.first] = one.record()
 }
 
-// decode reads a record of a log with so many slots into c, which then shares memory with b.
+// record encodes an unpacked chunk. The slot and the time of an entry are differences from those of the entry before. Its role is
+// a number, which the role itself follows at its first use.
+func (c *chunk) record() []byte {
+	texts := packTexts(c.entries)
+	b := binary.AppendUvarint(binary.AppendUvarint(protowire.AppendBytes(nil, c.header()), c.last), texts.numbered)
+	for _, field := range [...][]byte{texts.letters, texts.lengths, texts.codes, texts.places} {
+		b = protowire.AppendBytes(b, field)
+	}
+	roles, before := map[string]uint64{}, entry{slot: c.first}
+	for _, e := range c.entries {
+		role, known := roles[string(e.role)]
+		if !known {
+			role = uint64(len(roles))
+			roles[string(e.role)] = role
+		}
+		for _, n := range [...]uint64{e.slot - before.slot, protowire.EncodeZigZag(e.at - before.at), uint64(e.omitted), uint64(e.length), role} {
+			b = binary.AppendUvarint(b, n)
+		}
+		if before = e; !known {
+			b = protowire.AppendBytes(b, e.role)
+		}
+	}
+	return b
+}
+
+// decode reads a record of a log with so many slots into c, which then shares memory with b. The texts stay packed.
 func (c *chunk) decode(first, slots uint64, b []byte) error {
 	d := decoder{rest: b}
-	made, before, _ := bytes.Cut(d.bytes(), []byte{0})
-	c.refolded = string(made) != folding
-	if c.refolded && !isEarlierFolding(string(made)) {
-		return errStaleRecords
-	}
+	layout, before, _ := bytes.Cut(d.bytes(), []byte{0})
 	c.first, c.last, c.entries, c.before = first, d.number(), c.entries[:0], c.before[:0]
 	for parts := (decoder{rest: before}); len(parts.rest) > 0 && !d.failed; {
 		p := part{first: parts.number(), bytes: parts.number()}
 		c.before, d.failed = append(c.before, p), parts.failed || p.first == markSlot || p.first >= first
 	}
-	for next := first; len(d.rest) > 0 && !d.failed; {
-		e := entry{slot: d.number(), at: int64(d.number()), omitted: omission(d.number()), role: d.bytes(), text: d.bytes()}
-		d.failed = d.failed || e.slot < next || e.slot > c.last
-		if c.refolded {
-			e.text = refold(e.text)
-		}
-		c.entries, next = append(c.entries, e), e.slot+1
+	switch c.earlier = string(layout) != Layout; {
+	case !c.earlier:
+		c.decodeEntries(&d)
+	case isEarlierLayout(string(layout)):
+		c.decodeEarlier(&d)
+	default:
+		return errStaleRecords
+	}
+	next := first
+	for i := range c.entries {
+		slot := c.entries[i].slot
+		d.failed, next = d.failed || slot < next || slot > c.last, slot+1
 	}
 	if d.failed || c.last < first || c.last > slots {
 		return errStaleRecords
 	}
 	return nil
+}
+
+func (c *chunk) decodeEntries(d *decoder) {
+	c.texts = d.texts()
+	roles := make([][]byte, 0, 8)
+	for e := (entry{slot: c.first}); len(d.rest) > 0 && !d.failed; {
+		e.slot += d.number()
+		e.at += protowire.DecodeZigZag(d.number())
+		e.omitted = omission(d.number())
+		length, role := d.number(), d.number()
+		if role == uint64(len(roles)) {
+			roles = append(roles, d.bytes())
+		}
+		if role >= uint64(len(roles)) || length > maxFoldedBytes {
+			d.failed = true
+			return
+		}
+		e.length, e.role = int(length), roles[role]
+		c.entries = append(c.entries, e)
+	}
+}
+
+// unpack gives the entries of a decoded chunk their texts.
+func (c *chunk) unpack(words *wordReader) error {
+	if c.earlier {
+		return nil
+	}
+	return words.unpack(c.texts, c.entries)
+}
+
+// count gives the entries of a decoded chunk the counts of some terms.
+func (c *chunk) count(words *wordReader, terms [][]byte) error {
+	if !c.earlier {
+		return words.count(c.texts, c.entries, terms)
+	}
+	for i := range c.entries {
+		c.entries[i].counts = countTerms(c.entries[i].text, terms)
+	}
+	return nil
+}
+
+// TextsIn returns the texts of whatever looks like a search record in some bytes, each as a line. It is for checks of what a disk
+// still holds, which could not see packed texts otherwise.
+func TextsIn(b []byte) (lines []byte) {
+	var words wordReader
+	for at := 1; at < len(b); at++ {
+		found := bytes.Index(b[at:], []byte(Layout))
+		if found < 0 {
+			break
+		}
+		at += found
+		d := decoder{rest: b[at-1:]} // a header is shorter than 128 bytes, so its length takes one
+		d.bytes()
+		d.number()
+		if texts := d.texts(); d.failed || words.readLetters(texts) != nil || words.readWords(texts) != nil {
+			continue
+		}
+		for _, text := range words.texts {
+			lines = append(words.appendText(lines, text), '\n')
+		}
+	}
+	return lines
 }
 
 type decoder struct {
@@ -145,4 +242,8 @@ func (d *decoder) bytes() []byte {
 	b, size := protowire.ConsumeBytes(d.rest)
 	d.skip(size)
 	return b
+}
+
+func (d *decoder) texts() packedTexts {
+	return packedTexts{numbered: d.number(), letters: d.bytes(), lengths: d.bytes(), codes: d.bytes(), places: d.bytes()}
 }

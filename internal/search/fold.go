@@ -3,7 +3,6 @@ package search
 import (
 	"bytes"
 	"iter"
-	"slices"
 	"unicode"
 	"unicode/utf8"
 
@@ -11,21 +10,6 @@ import (
 	"golang.org/x/text/unicode/norm"
 	"golang.org/x/text/unicode/rangetable"
 )
-
-// folding names the rules by which a message becomes folded text. Change its number with [Fold], and when
-// modelapi.SearchText finds other text in a message. Records of another folding are made again.
-const folding = "3/" + norm.Version
-
-// isEarlierFolding reports whether [refold] can turn the text of a record into that of [folding]. A search uses such
-// records until they are made again, so it stays complete after an upgrade.
-func isEarlierFolding(name string) bool {
-	return name == "1/"+norm.Version || name == "2/"+norm.Version
-}
-
-// refold returns a copy of a text of an earlier folding, as [Fold] gives it now.
-func refold(text []byte) []byte {
-	return slices.CompactFunc(bytes.Map(plainRune, text), func(a, b byte) bool { return a == ' ' && b == ' ' })
-}
 
 // Fold returns a text as a search compares it: in NFKC, without case, without the accents of Latin and Greek letters, with one
 // kind of apostrophe and of dash, without invisible characters, and with one space for each run of white space. Marks in other

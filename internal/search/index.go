@@ -23,14 +23,14 @@ const markSlot = 0
 // stepWork bounds what one [Source.Prepare] reads, and so the size of its commit.
 const stepWork = 4 << 20
 
-// Due reports whether the records of a session end before its log does, should be joined, or are of no use.
+// Due reports whether the records of a session end before its log does, should be joined, or must be made again.
 func (s *Source) Due(id string) (due, anew bool, err error) {
 	t, err := listing.TranscriptOf(s, s.Space, id)
 	if t == nil || !searched(t) {
 		return false, false, err
 	}
 	last, err := s.chunkBefore(t, t.Slots())
-	if errors.Is(err, errStaleRecords) {
+	if errors.Is(err, errStaleRecords) || err == nil && last.earlier {
 		return true, true, nil
 	}
 	return err == nil && (last.last < t.Slots() || s.scattered(t, last)), false, err
@@ -110,6 +110,9 @@ func (s *Source) extend(t *listing.Transcript) (chunks []*chunk, replaced []uint
 			c, err := s.chunkBefore(t, changed)
 			if err != nil || !c.has(changed) {
 				return nil, nil, cmp.Or(err, errStaleRecords)
+			}
+			if err := c.unpack(&s.words); err != nil {
+				return nil, nil, err
 			}
 			s.work += textWork * chunkBytes // it is written again
 			chunks = append(chunks, c)

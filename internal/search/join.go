@@ -69,7 +69,13 @@ func (s *Source) join(t *listing.Transcript, last, added *chunk) (replaced []uin
 		if found, err := s.chunkFrom(t, next, &c); !found {
 			return nil, cmp.Or(err, errStaleRecords)
 		}
+		if err := c.unpack(&s.words); err != nil {
+			return nil, err
+		}
 		entries, replaced = append(entries, c.entries...), append(replaced, next)
+	}
+	if err := last.unpack(&s.words); err != nil {
+		return nil, err
 	}
 	added.first, added.entries = parts[keep].first, slices.Concat(entries, last.entries, added.entries)
 	return append(replaced, last.first), nil

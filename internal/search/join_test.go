@@ -16,7 +16,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session/merge"
 )
 
-// records returns the search records of a session, and checks that they follow each other without gaps or leftovers.
+// records returns the text in each search record of a session, and checks that the records follow each other without gaps or leftovers.
 func (s *site) records(id string) (values [][]byte) {
 	s.must(s.mem.View(func(r session.Reader) error {
 		var c chunk
@@ -26,7 +26,12 @@ func (s *site) records(id string) (values [][]byte) {
 				s.Fatalf("a record begins at slot %d, and the one before ends at %d", first, c.last)
 			}
 			s.must(c.decode(c.last+1, 1<<32, e.Value))
-			values = append(values, e.Value)
+			s.must(c.unpack(&wordReader{}))
+			var text []byte
+			for _, e := range c.entries {
+				text = append(text, e.text...)
+			}
+			values = append(values, text)
 		}
 		return nil
 	}))

@@ -1,7 +1,6 @@
 package search
 
 import (
-	"bytes"
 	"cmp"
 	"math"
 	"slices"
@@ -17,13 +16,11 @@ type candidate struct {
 	score   float64
 }
 
-type termCount struct{ term, count int32 }
-
 func newestFirst(a, b candidate) int {
 	return cmp.Or(cmp.Compare(b.at, a.at), cmp.Compare(a.session, b.session), cmp.Compare(b.slot, a.slot))
 }
 
-// ranking counts terms, and scores by BM25 over the messages that it has seen.
+// ranking scores by BM25 over the messages that it has seen.
 type ranking struct {
 	terms           [][]byte
 	having          []int // messages, for each term
@@ -33,16 +30,12 @@ type ranking struct {
 // The usual parameters of BM25.
 const saturation, lengthWeight = 1.2, 0.75
 
-// count returns how often each term occurs in a text, for those that do.
-func (r *ranking) count(text []byte) (counts []termCount) {
-	r.messages, r.bytes = r.messages+1, r.bytes+len(text)
-	for i, term := range r.terms {
-		if n := bytes.Count(text, term); n > 0 {
-			r.having[i]++
-			counts = append(counts, termCount{int32(i), int32(n)})
-		}
+// note adds a message to those that were seen.
+func (r *ranking) note(e *entry) {
+	r.messages, r.bytes = r.messages+1, r.bytes+e.length
+	for _, c := range e.counts {
+		r.having[c.term]++
 	}
-	return counts
 }
 
 func (r *ranking) score(c *candidate) (sum float64) {

@@ -171,15 +171,16 @@ func (r *running) candidates(t *listing.Transcript, after cursor) (found []candi
 		return nil, nil
 	}
 	before, given := slices.Clone(r.having), candidate{session: t.Session(), slot: after.Slot, at: after.At}
-	s := scan{Source: &r.Source, t: t, visit: func(e *entry) {
+	s := scan{Source: &r.Source, t: t, terms: r.terms, visit: func(e *entry) {
 		if e.omitted != omitHistory && !r.q.admits(e) {
 			return
 		}
-		if r.omitted |= e.omitted; len(e.text) == 0 {
+		if r.omitted |= e.omitted; e.length == 0 {
 			return
 		}
-		r.work += int64(len(e.text)) * int64(len(r.terms)/4)
-		c := candidate{session: t.Session(), slot: e.slot, at: e.at, length: len(e.text), counts: r.count(e.text)}
+		r.work += int64(e.length) * int64(len(r.terms)/4)
+		r.note(e)
+		c := candidate{session: t.Session(), slot: e.slot, at: e.at, length: e.length, counts: e.counts}
 		if len(c.counts) > 0 && (r.q.Words == nil || len(c.counts) == len(r.terms)) && (after.Slot == 0 || newestFirst(given, c) < 0) {
 			found = r.add(found, r.q.Order, c)
 		}

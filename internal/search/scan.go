@@ -15,10 +15,11 @@ type Stale struct {
 // staleSlots is the number of slots behind the records from which a search asks for newer records.
 const staleSlots = 16
 
-// scan visits each entry of a session once, as it is now, the newest first.
+// scan visits each entry of a session once, as it is now, the newest first, with the counts of the terms.
 type scan struct {
 	*Source
 	t     *listing.Transcript
+	terms [][]byte
 	visit func(*entry)
 
 	limit   int64           // of work
@@ -80,10 +81,17 @@ func (s *scan) run(f *front) (whole bool, err error) {
 
 func (s *scan) goesOn() bool { return s.next > 0 && s.work < s.limit }
 
+// countedEntry reads the next slot directly.
+func (s *scan) countedEntry() (e entry, changed uint64, err error) {
+	e, changed, err = s.entryAt(s.t, s.next)
+	e.counts = countTerms(e.text, s.terms)
+	return e, changed, err
+}
+
 // directly visits the slots above one without their records.
 func (s *scan) directly(above uint64) error {
 	for ; s.next > above && s.goesOn(); s.next-- {
-		e, changed, err := s.entryAt(s.t, s.next)
+		e, changed, err := s.countedEntry()
 		if err != nil {
 			return err
 		}
@@ -99,8 +107,11 @@ func (s *scan) directly(above uint64) error {
 
 // chunk visits the slots of a chunk. It reads those again that have changed, or whose files may have come.
 func (s *scan) chunk(c *chunk) error {
-	if c.refolded {
+	if c.earlier {
 		s.stale, s.anew = true, true
+	}
+	if err := c.count(&s.words, s.terms); err != nil {
+		return err
 	}
 	for i := len(c.entries) - 1; s.next >= c.first && s.goesOn(); s.next-- {
 		var e *entry
@@ -108,7 +119,7 @@ func (s *scan) chunk(c *chunk) error {
 			e, i = &c.entries[i], i-1
 		}
 		if lacked := e != nil && e.omitted&omitFile != 0; lacked || s.changed[s.next] {
-			now, _, err := s.entryAt(s.t, s.next)
+			now, _, err := s.countedEntry()
 			if err != nil {
 				return err
 			}

@@ -14,6 +14,7 @@ import (
 	"unicode/utf8"
 
 	"golang.org/x/text/unicode/norm"
+	"google.golang.org/protobuf/encoding/protowire"
 	"pgregory.net/rapid"
 
 	"github.com/causeway-sync/causeway/internal/session"
@@ -414,22 +415,31 @@ func TestSnippetShowsTheBestMatch(t *testing.T) {
 	}
 }
 
-func TestRecordsOfEarlierFoldingsAreUsedAndMadeAgain(t *testing.T) {
+func TestRecordsOfEarlierLayoutsAreUsedAndMadeAgain(t *testing.T) {
 	t.Parallel()
-	for earlier, folded := range map[string]string{"1/": "o’brien \u200b kı\u00adrık ab\u20104711", "2/": "o'brien \u200b kı\u00adrık ab\u20104711"} {
-		s, records := newSite(t), map[uint64][]byte{}
+	for earlier, folded := range map[string]string{
+		"1/": "o’brien \u200b kı\u00adrık ab\u20104711", "2/": "o'brien \u200b kı\u00adrık ab\u20104711", "3/": "o'brien kirik ab-4711",
+	} {
+		s := newSite(t)
 		s.talk("s", slices.Concat([]string{"O’Brien \u200b kı\u00adrık AB\u20114711"}, slices.Repeat([]string{""}, 100))...)
-		(&chunk{first: 1, last: 102, entries: []entry{{slot: 2, role: []byte("user"), text: []byte(folded)}}}).encode(records)
-		copy(records[1][1:], earlier+norm.Version)
-		s.must(s.mem.Update(func(tx session.Tx) error { return tx.Put(session.SearchKey(space, "s", 1), records[1]) }))
+		record := append(protowire.AppendString(nil, earlier+norm.Version), 102, 2, 0, 0) // the last slot; an entry's slot, time and omissions
+		record = protowire.AppendString(protowire.AppendString(record, "user"), folded)
+		s.must(s.mem.Update(func(tx session.Tx) error { return tx.Put(session.SearchKey(space, "s", 1), record) }))
+		s.must(s.mem.View(func(r session.Reader) error {
+			due, anew, err := (&Source{Reader: r, Space: space}).Due("s")
+			if !due || !anew {
+				t.Errorf("layout %s: due %t, anew %t", earlier, due, anew)
+			}
+			return err
+		}))
 		q := Query{Query: `"O'Brien KIRIK AB-4711"`}
 		a := s.search(q)
 		if len(a.Hits) != 1 || !a.Complete || s.reads > 50 || !slices.Equal(a.Stale, []Stale{{"s", true}}) {
-			t.Errorf("folding %s: got %+v after %d reads", earlier, a, s.reads)
+			t.Errorf("layout %s: got %+v after %d reads", earlier, a, s.reads)
 		}
 		s.index(a.Stale...)
 		if a = s.search(q); len(a.Hits) != 1 || a.Stale != nil {
-			t.Errorf("folding %s, made again: got %+v", earlier, a)
+			t.Errorf("layout %s, made again: got %+v", earlier, a)
 		}
 	}
 }

@@ -17,11 +17,12 @@ import (
 
 // What is searched of one message.
 const (
-	MaxTextBytes  = 256 << 10
-	maxValueBytes = 8 << 20 // of its large values together; further ones are not read
+	MaxTextBytes   = 256 << 10
+	maxFoldedBytes = 2 * MaxTextBytes // a few characters are folded to many
+	maxValueBytes  = 8 << 20          // of its large values together; further ones are not read
 )
 
-// Work is counted in bytes of records that could be scanned in the same time.
+// Work is counted in bytes of text that could be scanned in the same time.
 const (
 	// Budget is the work after which a call begins no further session. One session gets as much.
 	Budget      = 256 << 20
@@ -39,7 +40,8 @@ type Source struct {
 	// Now tells which sessions rest; see restAfter. If it is zero, none does.
 	Now time.Time
 
-	work int64
+	work  int64
+	words wordReader
 }
 
 // searched reports whether a session is a conversation. The other sessions of the node itself have no messages.
@@ -63,10 +65,10 @@ func (s *Source) entryAt(t *listing.Transcript, slot uint64) (e entry, changed u
 	}
 	text, omitted, err := s.textOf(t.Session(), m)
 	folded := Fold(text)
-	if len(folded) > 2*MaxTextBytes { // a few characters are folded to many
-		folded, omitted = folded[:2*MaxTextBytes], omitted|omitLarge
+	if len(folded) > maxFoldedBytes {
+		folded, omitted = folded[:maxFoldedBytes], omitted|omitLarge
 	}
-	return entry{slot: slot, at: m.At.UnixMilli(), omitted: omitted, role: []byte(m.Role), text: folded}, 0, err
+	return entry{slot: slot, at: m.At.UnixMilli(), omitted: omitted, role: []byte(m.Role), text: folded, length: len(folded)}, 0, err
 }
 
 // textOf returns the text of a message that is searched.
@@ -122,8 +124,8 @@ func (s *Source) chunkFrom(t *listing.Transcript, first uint64, c *chunk) (bool,
 	if b == nil || err != nil {
 		return false, err
 	}
-	s.work += int64(len(b))
 	err = c.decode(first, t.Slots(), b)
+	s.work += int64(c.size())
 	return err == nil, err
 }
 
@@ -138,8 +140,9 @@ func (s *Source) chunkBefore(t *listing.Transcript, slot uint64) (*chunk, error)
 			return nil, err
 		}
 		if first := binary.BigEndian.Uint64(e.Key[len(prefix):]); first != markSlot {
-			s.work += int64(len(e.Value))
-			return c, c.decode(first, t.Slots(), e.Value)
+			err = c.decode(first, t.Slots(), e.Value)
+			s.work += int64(c.size())
+			return c, err
 		}
 	}
 	return c, nil

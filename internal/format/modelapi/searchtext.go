@@ -15,7 +15,7 @@ import (
 // Arguments, results and texts that are JSON keep their form, but have characters in place of escapes. Other structured
 // content and the parts of hosted tools give only their values. Types, reasoning, metadata and base64 are left out.
 //
-// HAZARD: search records hold this text. Change their folding in internal/search when a message gives other text.
+// HAZARD: search records hold this text. Change search.Layout when a message gives other text.
 func SearchText(s Stored) string {
 	shape, _ := s.listNote()
 	if isString(s.Content) && absent(s.ToolCalls) && len(s.More) == 0 && shape == "" {

@@ -19,7 +19,7 @@ const (
 	batchSessions = 32
 )
 
-// passKey has the setting under which the node has last gone through all its sessions. It is not in backups.
+// passKey has the setting and the layout of records with which the node has last gone through all its sessions. It is not in backups.
 var passKey = []byte("n/search")
 
 // Run keeps the records up to date until ctx ends. A failure only leaves searches slower, so the work is put off.
@@ -125,7 +125,7 @@ func commitEach[T any](ctx context.Context, s *Searcher, items []T, write func(T
 
 // pass goes through all sessions, once after an upgrade, a restore or a change of the setting, or again.
 func (s *Searcher) pass(ctx context.Context, again bool) error {
-	setting := On
+	setting := On + " " + search.Layout
 	if s.off {
 		setting = Off
 	}

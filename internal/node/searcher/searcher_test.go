@@ -98,6 +98,14 @@ func TestWhenRecordsAreMade(t *testing.T) {
 			h.expect(quiet, "before", setting == On)
 		}
 		stop()
+
+		h.talk("upgraded")
+		if err := h.update(func(tx session.Tx) error { return tx.Put(passKey, []byte(On)) }); err != nil { // as 0.7.0 notes its pass
+			t.Fatal(err)
+		}
+		_, stop = h.start(On)
+		h.expect(quiet, "upgraded", true)
+		stop()
 	})
 }
 

@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/causeway-sync/causeway/internal/search"
 	"github.com/causeway-sync/causeway/internal/store/disk"
 	"github.com/causeway-sync/causeway/internal/store/keyring"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
@@ -28,6 +29,9 @@ func readable(t *testing.T, data, key string) map[string][]byte {
 		if err = errors.Join(err, decryptAll(contents, key)); err != nil {
 			t.Fatal(err)
 		}
+	}
+	for path, content := range contents {
+		contents[path] = append(content, search.TextsIn(content)...)
 	}
 	if streams := filepath.Join(data, "streams"); disk.Exists(streams) {
 		maps.Copy(contents, streamtest.Contents(t, streams, ring))

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/run/config"
+	"github.com/causeway-sync/causeway/internal/search"
 	"github.com/causeway-sync/causeway/internal/store/backup"
 	"github.com/causeway-sync/causeway/internal/testing/datatest"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
@@ -175,14 +176,14 @@ func checkLargeValueIsFound(t *testing.T, writer, other string) {
 	e2etest.Await(t, "another node to find the large value", func() bool { return hitsOf(t, other, "needle") == 1 })
 }
 
-// backupValues is a [backup.Target] that keeps the records.
+// backupValues is a [backup.Target] that keeps the records, with the texts of any search record.
 type backupValues map[string][]byte
 
 func (backupValues) Begin(backup.Head) error             { return nil }
 func (backupValues) File(protocol.File, io.Reader) error { return nil }
 
 func (b backupValues) Entry(key, value []byte) error {
-	b[string(key)] = slices.Clone(value)
+	b[string(key)] = slices.Concat(value, search.TextsIn(value))
 	return nil
 }
 

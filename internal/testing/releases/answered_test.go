@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/run/modelserver/scripted"
+	"github.com/causeway-sync/causeway/internal/search"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
@@ -122,7 +123,7 @@ func hasSearchRecords(t *testing.T, n *Node) (found bool) {
 			if err != nil {
 				return err
 			}
-			found = found || session.IsSearchKey(entry.Key) && bytes.Contains(entry.Value, []byte("cafe"))
+			found = found || session.IsSearchKey(entry.Key) && bytes.Contains(append(search.TextsIn(entry.Value), entry.Value...), []byte("cafe"))
 		}
 		return nil
 	})
