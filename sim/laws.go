@@ -57,6 +57,7 @@ var laws = [...]string{
 	"nothing is delivered twice",
 	"nothing is left of erased sessions",
 	"of connected executors one runs a tool call",
+	"only a core node that announces batches gets one",
 	"only the share of a rollout has its newest version",
 	"only what rotted is damaged (I17)",
 	"only what the core has is left out",

@@ -32,9 +32,10 @@ func (h packHost) Store(subject string, data []byte, then func(seq uint64, err e
 		n.w.facts["frames_packed"]++
 	}
 	fail := func(k protocol.FailureKind) { then(0, publishError(k)) }
-	n.atStream(frames[0].Space, trust.Message{Subject: subject, Data: data}, fail, func(s *stream, leader *node, data []byte, reply func(func())) {
-		m.data = data
-		s.propose(leader, m, s.lastProposed(s.copies[leader], subject), func(got published) { // nothing is expected
+	request := []trust.Message{{Subject: subject, Data: data}}
+	n.atStream(frames[0].Space, request, fail, func(s *stream, leader *node, got trust.Message, reply func(func())) {
+		m.data = got.Data
+		s.propose(leader, []*stored{m}, s.lastProposed(s.copies[leader], subject), func(got published) { // nothing is expected
 			reply(func() {
 				if got.ok {
 					then(got.seq, nil)

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
@@ -13,37 +14,84 @@ import (
 	"github.com/causeway-sync/causeway/sim/internal/trace"
 )
 
-// publish puts a frame on the op stream, as node.Sync does, and tells the
-// machine what became of it.
+// publish puts frames on the op stream, as node.Sync does, and tells the
+// machine what became of them.
 func (n *node) publish(p protocol.Publish) {
 	fail := func(k protocol.FailureKind) {
 		n.stepEdge(uplink.Failed(p.Feed, p.Attempt, k))
 	}
-	soon := func(k protocol.FailureKind) { n.later(0, func() { fail(k) }) }
 	if !n.reachesStreams() {
-		soon(protocol.Unknown)
+		n.later(0, func() { fail(protocol.Unknown) })
 		return
 	}
-	if most := n.w.plan.Budget; most > 0 {
+	if most := n.w.plan.FrameOps; most > 0 {
 		p.MaxOps = min(p.MaxOps, most)
 	}
-	frame, err := storeread.Value(n.view, func(r session.Reader) (*protocol.Frame, error) { return replica.PublishFrame(r, p) })
-	if err != nil || frame == nil {
+	if most := n.w.plan.Budget; most > 0 {
+		p.MaxOps, p.MaxFrames = min(p.MaxOps, most), 1
+	}
+	pub, err := storeread.Value(n.view, func(r session.Reader) (*uplink.Publication, error) { return n.readPublication(r, p) })
+	if err != nil || pub == nil {
 		in, _ := uplink.NotPublished(p, err)
 		n.later(0, func() { n.stepEdge(in) })
 		return
 	}
-	up := protocol.Upload{Frame: *frame}
-	if n.compresses() {
-		up.Compression = protocol.Zstd
+	id := fmt.Sprint(n.lane, "/", n.boots, "/", p.Attempt)
+	if len(pub.Frames) == 1 {
+		id = protocol.MsgID(pub.Last(), p.Nonce)
+		n.checkNew(p, id)
+	} else {
+		n.checkAnnounced()
+		n.half.batch = p
 	}
-	data, err := protocol.AppendMessage(nil, up)
-	if err != nil {
-		n.w.problem("encoding", n.lane, "frame: %v", err)
+	for _, frame := range pub.Frames {
+		n.observePublished(p, frame)
+	}
+	answer := func(got published) {
+		if n.half.batch.Attempt == p.Attempt {
+			n.half.batch = protocol.Publish{}
+		}
+		if !got.ok {
+			fail(got.kind)
+			return
+		}
+		n.stepEdge(uplink.PublishedOf(p, pub.Last(), got.seq))
+	}
+	if p.Packer != "" {
+		n.sendToPack(p.Packer, pub.Data[0], func(seq uint64, err error) {
+			answer(published{seq: seq, kind: failureOf(err), ok: err == nil})
+		})
 		return
 	}
-	m := &stored{subject: protocol.OpSubject(p.Feed, partitions), data: data, id: protocol.MsgID(frame, p.Nonce)}
-	n.checkNew(p, m.id)
+	messages := trust.FrameMessages(protocol.OpSubject(p.Feed, partitions), pub.Data, id, p.Expect)
+	n.atStream(p.Space, messages, func(k protocol.FailureKind) { answer(published{kind: k}) },
+		func(s *stream, leader *node, m trust.Message, reply func(func())) {
+			s.receive(leader, m, func(got published) {
+				reply(func() { answer(got) })
+			})
+		})
+}
+
+// readPublication reads what goes up for p. It is an oracle too: a frame that can be read can be encoded.
+func (n *node) readPublication(r session.Reader, p protocol.Publish) (*uplink.Publication, error) {
+	var compression protocol.Compression
+	if n.compresses() {
+		compression = protocol.Zstd
+	}
+	var unread error
+	pub, err := uplink.ReadPublication(r, p, compression, func(r session.Reader, p protocol.Publish) (*protocol.Frame, error) {
+		frame, err := replica.PublishFrame(r, p)
+		unread = err
+		return frame, err
+	})
+	if err != nil && unread == nil {
+		n.problem("encoding", "frame: %v", err)
+	}
+	return pub, err
+}
+
+// observePublished shows the oracles and the trace a frame that goes up.
+func (n *node) observePublished(p protocol.Publish, frame *protocol.Frame) {
 	n.checkFormer(frame)
 	n.w.notePublished(frame)
 	n.w.correcting.published[frame.Feed] = max(n.w.correcting.published[frame.Feed], frame.To())
@@ -53,29 +101,6 @@ func (n *node) publish(p protocol.Publish) {
 		e.Detail = trace.DescribeFrame(frame)
 	}
 	n.w.say(e)
-	if p.Packer != "" {
-		n.sendToPack(p.Packer, data, func(seq uint64, err error) {
-			if err != nil {
-				fail(failureOf(err))
-				return
-			}
-			n.stepEdge(uplink.PublishedOf(p, frame, seq))
-		})
-		return
-	}
-	sent := trust.Message{Subject: m.subject, Header: map[string][]string{trust.HeaderID: {m.id}}, Data: data}
-	n.atStream(p.Space, sent, fail, func(s *stream, leader *node, data []byte, reply func(func())) {
-		m.data = data
-		s.propose(leader, m, p.Expect, func(got published) {
-			reply(func() {
-				if !got.ok {
-					fail(got.kind)
-					return
-				}
-				n.stepEdge(uplink.PublishedOf(p, frame, got.seq))
-			})
-		})
-	})
 }
 
 // compressFrom is the round trip above which an edge that ships compresses by default.
@@ -105,7 +130,7 @@ func (n *node) askSubject(a protocol.AskSubject) {
 		return
 	}
 	question := trust.Message{Subject: trust.LastSubject, Data: []byte(protocol.OpSubject(a.Feed, partitions))}
-	n.atStream(a.Space, question, fail, func(s *stream, leader *node, _ []byte, reply func(func())) {
+	n.atStream(a.Space, []trust.Message{question}, fail, func(s *stream, leader *node, _ trust.Message, reply func(func())) {
 		if s.leader != leader && !s.leads(leader) {
 			reply(func() { fail(protocol.Unknown) })
 			return
@@ -143,60 +168,65 @@ func (s *stream) at(c *node, seq uint64) *stored {
 	return nil
 }
 
-// atStream carries a request to the leader of a space's stream, and the answer
+// atStream carries the messages of a request to the leader of a space's stream, and the answer to the last one
 // back. Whatever is lost on the way ends in fail, at the latest after
 // uplink.SendTimeout. Without a leader nobody listens on the subjects of the
 // stream: then a server answers a publication at once that there are no
 // responders. The subject of questions is listened to by all, and they are silent.
-func (n *node) atStream(space string, m trust.Message, fail func(protocol.FailureKind),
-	then func(s *stream, leader *node, data []byte, reply func(func())),
+func (n *node) atStream(space string, request []trust.Message, fail func(protocol.FailureKind),
+	then func(s *stream, leader *node, m trust.Message, reply func(func())),
 ) {
 	b := n.w.bus
 	s := n.area.streamOf(space)
 	settle := n.link.call(func() { fail(protocol.Unknown) })
-	n.later(uplink.SendTimeout, func() {
+	giveUp := func() {
 		if settle() {
 			fail(protocol.Unknown)
 		}
-	})
-	var data []byte // of a frame
-	if m.Subject != trust.LastSubject {
-		data = m.Data
 	}
-	m.Reply = n.inbox()
-	b.toServer(n, data, "publish", func(server *node, data []byte, _ uint64) {
-		if _, ok := b.pass(n, server, m, "publish"); !ok {
-			return
+	n.later(uplink.SendTimeout, giveUp)
+	request[len(request)-1].Reply = n.inbox()
+	for _, m := range request {
+		var data []byte // of a frame
+		if m.Subject != trust.LastSubject {
+			data = m.Data
 		}
-		leader := s.leaderFor(server)
-		if leader == nil && data != nil {
-			n.noResponders(server, func() {
-				if settle() {
-					fail(protocol.Unknown)
-				}
-			})
-		}
-		if leader == nil {
-			return
-		}
-		b.route(server, leader, data, "publish", func(data []byte) {
-			then(s, leader, data, func(answer func()) {
-				finish := func([]byte) {
-					n.run(func() {
+		b.toServer(n, data, "publish", func(server *node, data []byte, _ uint64) {
+			passed, ok := b.pass(n, server, m, "publish")
+			if !ok {
+				return
+			}
+			server.abandonLastBatch(n, s, passed)
+			leader := s.leaderFor(server)
+			if leader == nil && data != nil && m.Reply != "" {
+				n.noResponders(server, giveUp)
+			}
+			if leader == nil {
+				return
+			}
+			b.route(server, leader, data, "publish", func(data []byte) {
+				passed.Data = data
+				then(s, leader, passed, func(answer func()) {
+					n.acknowledge(leader, server, func() {
 						if settle() {
 							answer()
 						}
 					})
-				}
-				b.route(leader, server, nil, "ack", func([]byte) {
-					if server == n {
-						finish(nil)
-						return
-					}
-					b.toEdge(server, n, nil, "ack", finish)
 				})
 			})
 		})
+	}
+}
+
+// acknowledge carries a leader's answer to the node, by way of the server that had passed the request on.
+func (n *node) acknowledge(leader, server *node, arrive func()) {
+	b := n.w.bus
+	b.route(leader, server, nil, "ack", func([]byte) {
+		if server == n {
+			n.run(arrive)
+			return
+		}
+		b.toEdge(server, n, nil, "ack", func([]byte) { n.run(arrive) })
 	})
 }
 

@@ -117,8 +117,8 @@ func TestNoResponders(t *testing.T) {
 	}
 	var failed []protocol.FailureKind
 	ask := func(m trust.Message) {
-		n.atStream("default", m, func(k protocol.FailureKind) { failed = append(failed, k) },
-			func(*stream, *node, []byte, func(func())) { t.Error("somebody answers") })
+		n.atStream("default", []trust.Message{m}, func(k protocol.FailureKind) { failed = append(failed, k) },
+			func(*stream, *node, trust.Message, func(func())) { t.Error("somebody answers") })
 	}
 	for _, s := range w.bus.streams {
 		s.leader = nil

@@ -43,6 +43,7 @@ type stream struct {
 	ids       map[string]heldID          // of the leader's memory, by message id
 	subjects  map[string][]uint64        // numbers of the messages under a subject
 	packed    map[protocol.Feed][]uint64 // numbers of the packs with frames of a feed
+	batches   map[string]*openBatch      // of the leader, by id
 	electing  bool
 	stepping  bool // it is looked whether the leader steps down
 	catching  bool
@@ -75,7 +76,7 @@ type proposal struct {
 	seq     uint64
 	ready   time.Duration // when the followers that are there have it
 	cause   uint64        // for the trace
-	reply   func()
+	reply   func()        // nil before the last message of a batch
 }
 
 // published is the leader's answer to a publication.
@@ -99,7 +100,7 @@ func (s *stream) recreate() {
 	for _, c := range s.area.cores {
 		s.copies[c] = &replicaLog{}
 	}
-	s.committed, s.pending = 0, nil
+	s.committed, s.pending, s.batches = 0, nil, map[string]*openBatch{}
 	s.ids, s.subjects, s.packed = map[string]heldID{}, map[string][]uint64{}, map[protocol.Feed][]uint64{}
 	s.watch()
 }
@@ -207,6 +208,7 @@ func (s *stream) elect() {
 	s.term++
 	s.copies[best].term = s.term
 	s.remember(best)
+	clear(s.batches)
 	s.pending = nil
 	s.committed = uint64(len(s.copies[best].log))
 	s.w.say(trace.Event{Kind: trace.EvFact, Node: best.lane, What: "leads", Detail: string(s.id)})
@@ -307,8 +309,8 @@ func (c *replicaLog) follow(leader *replicaLog, through uint64) {
 	}
 }
 
-// propose has the leader take a message.
-func (s *stream) propose(at *node, m *stored, expect uint64, reply func(published)) {
+// propose has the leader take messages of one subject, all or none. The answer has the number of the last one.
+func (s *stream) propose(at *node, messages []*stored, expect uint64, reply func(published)) {
 	if s.leader != at || !at.listens() {
 		reply(published{kind: protocol.Unknown})
 		return
@@ -317,7 +319,7 @@ func (s *stream) propose(at *node, m *stored, expect uint64, reply func(publishe
 		reply(published{kind: protocol.Rejected})
 		return
 	}
-	log := s.copies[at]
+	log, m := s.copies[at], messages[0]
 	dup, known := s.duplicate(m.id)
 	wrong := s.lastProposed(log, m.subject) != expect
 	switch {
@@ -328,10 +330,12 @@ func (s *stream) propose(at *node, m *stored, expect uint64, reply func(publishe
 		reply(published{kind: protocol.WrongSequence})
 		return
 	}
-	p := &proposal{message: m, seq: uint64(len(log.log) + len(s.pending) + 1), ready: s.w.now + s.quorumTime(at),
-		cause: s.w.cause}
+	ready := s.w.now + s.quorumTime(at) // of all, so that they are committed together
+	for _, m := range messages {
+		s.pending = append(s.pending, &proposal{message: m, seq: uint64(len(log.log) + len(s.pending) + 1), ready: ready, cause: s.w.cause})
+	}
+	p := s.pending[len(s.pending)-1]
 	p.reply = func() { reply(published{seq: p.seq, ok: true}) }
-	s.pending = append(s.pending, p)
 	term := s.term
 	s.w.after(p.ready-s.w.now, func() {
 		if s.term == term {
@@ -340,10 +344,10 @@ func (s *stream) propose(at *node, m *stored, expect uint64, reply func(publishe
 	})
 }
 
-// duplicate looks for a message id within the window.
+// duplicate looks for a message id within the window. The frames of a batch have no id.
 func (s *stream) duplicate(id string) (uint64, bool) {
 	held, ok := s.ids[id]
-	return held.seq, ok && s.w.now-held.at <= plan.DedupWindow
+	return held.seq, ok && id != "" && s.w.now-held.at <= plan.DedupWindow
 }
 
 // lastOf gives the number of the last message under a subject as a copy shows it.
@@ -412,7 +416,9 @@ func (s *stream) commit(p *proposal) {
 		s.copies[o].follow(log, p.seq)
 	}
 	s.w.say(trace.Event{Kind: trace.EvStored, Node: s.leader.lane, What: "frame", Cause: p.cause})
-	p.reply()
+	if p.reply != nil {
+		p.reply()
+	}
 }
 
 // lastProposed gives the number of the last message under a subject, those that

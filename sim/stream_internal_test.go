@@ -20,7 +20,7 @@ type publication struct {
 // propose has a server take a message now.
 func (s *stream) proposed(at *node, subject, id string, expect uint64) *publication {
 	p := &publication{}
-	s.propose(at, &stored{subject: subject, id: id, data: []byte(id)}, expect, func(got published) {
+	s.propose(at, []*stored{{subject: subject, id: id, data: []byte(id)}}, expect, func(got published) {
 		p.published = got
 		p.answers++
 	})

@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -71,6 +72,29 @@ func TestSwarm(t *testing.T) {
 var noticed = [...]string{
 	"clone_suspected", "forked", "gap_found", "messages_missing", "ops_reissued", "origin_renewed",
 	"record_repaired", "regressed", "store_replaced",
+}
+
+// Drawn plans with small frames have their batches stored, refused, abandoned and overtaken by receipts.
+func TestSwarmReachesBatches(t *testing.T) {
+	t.Parallel()
+	need.Full(t)
+	const seeds = 1000
+	shape := generate.Shape{Cores: 3, Edges: 5}
+	missing := []string{"batch_stored", "batch_refused", "batch_abandoned", "batch_overtaken"}
+	for i := uint64(1); i <= seeds && len(missing) > 0; i++ {
+		seed := generate.LastLargeFrameSeed + i
+		p := generate.Draw(seed, shape)
+		if p.OpenBatches == 0 || !p.Messages || p.Net.Loss.P == 0 { // the likeliest plans, to keep the test short
+			continue
+		}
+		r := runSeed(t, seed, shape)
+		missing = slices.DeleteFunc(missing, func(name string) bool { return r.Facts[name] > 0 })
+		t.Logf("seed %d: %d batches stored, %d refused, %d abandoned, %d overtaken", seed,
+			r.Facts["batch_stored"], r.Facts["batch_refused"], r.Facts["batch_abandoned"], r.Facts["batch_overtaken"])
+	}
+	if len(missing) > 0 {
+		t.Errorf("no plan of %d seeds got to %v", seeds, missing)
+	}
 }
 
 // TestFoundSeeds runs the seeds that once showed a bug.

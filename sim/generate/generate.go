@@ -98,6 +98,7 @@ func Draw(seed uint64, shape Shape) *plan.Plan {
 	if seed > LastOrderlessSeed {
 		d.using("wrong time").wrongTime()
 	}
+	d.using("upload").uploadBatches()
 	slices.SortStableFunc(p.Faults, func(a, b plan.Fault) int { return int(a.At - b.At) })
 	return p
 }

@@ -61,6 +61,7 @@ func drawRegions(seed uint64, shape Shape) *plan.Plan {
 		d.using("chain").chain()
 	}
 	d.using("order").order()
+	d.using("upload").uploadBatches()
 	slices.SortStableFunc(p.Faults, func(a, b plan.Fault) int { return cmp.Compare(a.At, b.At) })
 	slices.SortStableFunc(p.Place, func(a, b plan.Placement) int { return cmp.Compare(a.At, b.At) })
 	return p

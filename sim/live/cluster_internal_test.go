@@ -30,9 +30,9 @@ func TestPackFramesReachesCoreNodes(t *testing.T) {
 func TestNoKeyIsDroppedSilently(t *testing.T) {
 	t.Parallel()
 	plan := func() *plan.Plan {
-		return &plan.Plan{Nodes: []plan.NodePlan{{Name: "core-1", Core: true}}, History: time.Minute, Window: 1, Budget: 1, CommitOps: 1,
+		return &plan.Plan{Nodes: []plan.NodePlan{{Name: "core-1", Core: true, NoBatches: true}}, History: time.Minute, Window: 1, Budget: 1, CommitOps: 1,
 			SpreadLeaders: true, AheadOps: 1, WholeSpaces: true, Wide: 1, Files: 1, Clears: 1, Rollouts: 1, ToolCalls: 1, Corrections: 1,
-			Labels: 1, Workload: &plan.Workload{Large: 1}}
+			Labels: 1, FrameOps: 1, OpenBatches: 1, Workload: &plan.Workload{Large: 1}}
 	}
 	_, err := fit(plan(), Options{})
 	if _, unfit := errors.AsType[*UnfitError](err); !unfit || !strings.Contains(err.Error(), "history") {
@@ -42,7 +42,7 @@ func TestNoKeyIsDroppedSilently(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for key := range strings.FieldsSeq("history window budget commit_ops spread_leaders ahead_ops whole_spaces wide files clears rollouts tool_calls labels corrections large") {
+	for key := range strings.FieldsSeq("history window budget commit_ops spread_leaders ahead_ops whole_spaces wide files clears rollouts tool_calls labels corrections large frame_ops open_batches no_batches") {
 		if !strings.Contains(strings.Join(f.notes, "\n"), "not made live: "+key) {
 			t.Errorf("the notes %q do not name %s", f.notes, key)
 		}

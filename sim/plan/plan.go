@@ -36,9 +36,13 @@ type Plan struct {
 	// Window bounds the deliveries that a core node sends ahead of credit; zero:
 	// the product's window, which small loads never fill.
 	Window int
-	// Budget bounds the ops of a frame that goes up and of a delivery; zero: the
+	// Budget bounds the ops of a whole upload and of a delivery; zero: the
 	// product's bounds, which small loads never reach.
 	Budget int
+	// FrameOps bounds the ops of a frame that goes up, so that small backlogs go up in batches; zero: the product's bound.
+	FrameOps int
+	// OpenBatches is how many unfinished batches a stream holds; zero: as many as JetStream.
+	OpenBatches int
 	// CommitOps is how many ops of other nodes fit into one transaction of a store; zero:
 	// as many as the product puts into one.
 	CommitOps int
@@ -102,6 +106,8 @@ type NodePlan struct {
 	NTP    bool          // an edge asks the time servers too, not only the core; core nodes always do
 	// Compress has the node pack its frames with zstd.
 	Compress bool
+	// NoBatches has a core node announce no batches of frames.
+	NoBatches bool
 	// Site names where an edge stands. The edges of one site sync directly while the
 	// core cannot be reached.
 	Site string

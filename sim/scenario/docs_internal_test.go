@@ -101,6 +101,8 @@ var facts = [...]struct{ names, noticed string }{
 		"a core node could not decide a claim; it granted one after the slot had expired, not knowing the first claim"},
 	{"claim_by_decider decider_reminded consent_failed claim_decider_forgotten",
 		"a cut-off edge decided a call that was its own; the core asked such an edge for its consent; the edge could not answer; the record of who decides was lost"},
+	{"batch_stored batch_refused batch_without_room batch_abandoned batch_overtaken",
+		"a stream stored a batch of frames; refused one; had too many open ones; dropped one that lacked a frame; a receipt came before the stream's answer"},
 	{"frames_packed", "a core node put several frames into one message"},
 	{"version_expanded deps_shortened", "a node read a short version; wrote a message with short dependencies"},
 	{"attach_shortened checkpoint_lacking", "a core node read an attach that names a checkpoint; it lacked that one"},

@@ -85,7 +85,7 @@ func (b *builder) group(v *value, role string, common map[string]string) {
 	}
 }
 
-var nodeKeys = []string{"spaces", "guests", "labels", "drift", "clock", "ntp", "join", "attach", "compress", "site", "region"}
+var nodeKeys = []string{"spaces", "guests", "labels", "drift", "clock", "ntp", "join", "attach", "compress", "no_batches", "site", "region"}
 
 // described reads a node, or as many as its count says.
 func (b *builder) described(v *value, role, name string, common map[string]string) {
@@ -165,6 +165,7 @@ func (b *builder) details(o object, n plan.NodePlan) plan.NodePlan {
 	b.duration(o.at("guests"), &n.Guests)
 	b.text(o.at("attach"), &n.Attach)
 	b.boolean(o.at("compress"), &n.Compress)
+	b.boolean(o.at("no_batches"), &n.NoBatches)
 	b.text(o.at("site"), &n.Site)
 	b.text(o.at("region"), &n.Region)
 	return n
