@@ -18,7 +18,8 @@ import (
 
 // A compaction takes the messages of an op stream off this node's disk, while the stream goes on taking writes:
 //
-//  1. The node ends the stream's last block, so that no later message shares a file with an earlier one.
+//  1. The node waits until the batches that are open on its disk are stored or dropped. Then it ends the stream's last
+//     block, so that no later message shares a file with an earlier one.
 //  2. It waits until the core stores have applied the stream up to there.
 //  3. It purges the stream up to there. The other nodes drop the messages too, but some bytes stay in their files.
 //  4. It ends the last block of the stream's Raft log, and takes a snapshot, which drops the log up to there.
@@ -66,6 +67,9 @@ func (b *Bus) Compact(ctx context.Context, applied func(partition int) uint64) e
 }
 
 func (b *Bus) compactStream(ctx context.Context, partition int, applied uint64) error {
+	if err := b.awaitOpenBatches(ctx, partition); err != nil {
+		return err
+	}
 	var through uint64
 	err := insist(ctx, func() (err error) {
 		through, err = b.End(ctx, partition)
@@ -96,6 +100,16 @@ func (b *Bus) compactStream(ctx context.Context, partition int, applied uint64) 
 		}
 	}
 	return insist(ctx, func() error { return c.messages.CheckGone(through) })
+}
+
+// awaitOpenBatches waits until the batches that are open now have left the disk. Batches that begin later do not count.
+func (b *Bus) awaitOpenBatches(ctx context.Context, partition int) error {
+	files := streamfiles.Stream(b.cfg.Dir, StreamName(partition), nil)
+	open, err := files.OpenBatches()
+	if err != nil {
+		return err
+	}
+	return insist(ctx, func() error { return files.CheckBatchesGone(open) })
 }
 
 // streamCopy is this server's copy of a stream.

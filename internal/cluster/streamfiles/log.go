@@ -5,6 +5,7 @@
 //	meta.inf, meta.sum   the settings, and their checksum
 //	msgs/N.blk           a block of numbered records; the server appends to the block with the highest N
 //	msgs/index.db        a summary of the blocks, which the server rebuilds if it is absent
+//	batches/NAME         at a single server: an atomic batch that has not ended, in the form of a log
 //	meta.key, msgs/N.key with encryption: the random key of the file beside it, sealed with the server's secret
 //
 // HAZARD: these formats are private to the server. So is all that a [LiveLog] uses. Call [CheckBuild] first.

@@ -92,17 +92,26 @@ func raftMessages(record []byte) (messages [][]byte, err error) {
 		head                = 42 // ends with the number of entries
 		normal              = 0  // first byte of an entry
 		message, compressed = 4, 14
+		batched, batchEnd   = 16, 17 // the name of the batch and the message's place in it come before the message
 	)
 	le := binary.LittleEndian
 	rest := record[head:]
 	for range le.Uint16(record[head-2:]) {
 		entry := rest[4:][:le.Uint32(rest)]
 		rest = rest[4+len(entry):]
-		if len(entry) < 2 || entry[0] != normal || entry[1] != message && entry[1] != compressed {
+		if len(entry) < 2 || entry[0] != normal {
 			continue
 		}
-		m := entry[2:]
-		if entry[1] == compressed {
+		kind, m := entry[1], entry[2:]
+		if kind == batched || kind == batchEnd {
+			m = m[2:][le.Uint16(m):]
+			_, placeBytes := binary.Uvarint(m)
+			kind, m = m[placeBytes], m[placeBytes+1:]
+		}
+		if kind != message && kind != compressed {
+			continue
+		}
+		if kind == compressed {
 			if m, err = s2.Decode(nil, m); err != nil {
 				return nil, err
 			}
