@@ -67,6 +67,7 @@ func (s *Store) dropAllBut(space, session string, keep map[string]bool) error {
 		return disk.SyncDir(dir)
 	}
 	s.dropsSynced = false
+	delete(s.allowances, dir)
 	return os.RemoveAll(dir)
 }
 

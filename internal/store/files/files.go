@@ -45,7 +45,8 @@ type Store struct {
 
 	naming      sync.Mutex // is held while a whole file comes or goes; it guards what follows
 	tally       tally
-	dropsSynced bool // no directory of a session was removed since Dir was synced
+	allowances  map[string]*allowance // by directory
+	dropsSynced bool                  // no directory of a session was removed since Dir was synced
 
 	mu   sync.Mutex      // guards busy
 	busy map[string]bool // paths that somebody writes to
@@ -161,7 +162,7 @@ func (s *Store) PutValue(f protocol.File, from io.Reader, size int64) error {
 func (s *Store) put(want protocol.File, from io.Reader, most int64, src source) (f protocol.File, size int64, err error) {
 	dir, err := s.enter(want.Space, want.Session)
 	if err == nil {
-		err = takesMore(dir)
+		err = s.admit(dir)
 	}
 	if err != nil {
 		return f, 0, err

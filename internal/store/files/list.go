@@ -88,37 +88,6 @@ func (s *Store) list(dir, suffix string) ([]Entry, error) {
 	return all, nil
 }
 
-// Bounds of what clients store in one session. Files of other nodes are always taken.
-const (
-	MaxFiles   = 10_000
-	MaxUploads = 256 // that have begun and are not finished
-)
-
-// takesMore returns [ErrTooMany] if a client may begin no further file in a session's directory.
-func takesMore(dir string) error {
-	found, err := os.ReadDir(dir)
-	if err != nil {
-		return err
-	}
-	whole, open := 0, 0
-	for _, e := range found {
-		switch name := e.Name(); {
-		case protocol.ValidFileID(name):
-			whole++
-		case strings.HasSuffix(name, infoSuffix):
-		case strings.HasPrefix(name, newPrefix), strings.HasPrefix(name, upPrefix) && e.Type().IsRegular():
-			open++ // a finished upload is a link to its file
-		}
-	}
-	switch {
-	case open >= MaxUploads:
-		return fmt.Errorf("%w: %d uploads are open", ErrTooMany, open)
-	case whole+open >= MaxFiles:
-		return fmt.Errorf("%w: it has %d files", ErrTooMany, whole+open)
-	}
-	return nil
-}
-
 // sizeAt gives the size of the content of a whole file of so many bytes. For a file that cannot be opened the size is
 // an estimate; whoever reads that file gets the error.
 func (s *Store) sizeAt(path string, stored int64) int64 {

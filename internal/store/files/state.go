@@ -114,6 +114,7 @@ func (s *Store) install(from string, f protocol.File, size int64, waits bool) er
 	}
 	if !known {
 		s.tally.add(filepath.Dir(path), 1, size)
+		s.spendAllowance(filepath.Dir(path))
 	} else if waits && s.Again != nil {
 		s.Again(f)
 	}

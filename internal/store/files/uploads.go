@@ -47,7 +47,7 @@ func (s *Store) Begin(space, session string, size int64) (upload string, err err
 	}
 	dir, err := s.enter(space, session)
 	if err == nil {
-		err = takesMore(dir)
+		err = s.admit(dir)
 	}
 	if err != nil {
 		return "", err
