@@ -44,7 +44,7 @@ func main() {
 
 type processKey struct{}
 
-// ownsProcess reports whether a command has the process to itself. Only then may it tune the garbage collector: a
+// ownsProcess reports whether a command has the process to itself. Only then may it tune timers and the collector: a
 // node takes the collector's memory limit for its own, and tests run many commands and nodes in one process.
 func ownsProcess(ctx context.Context) bool { return ctx.Value(processKey{}) != nil }
 

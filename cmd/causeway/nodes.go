@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"log/slog"
@@ -121,6 +122,9 @@ func runNode[T interface{ Validate() error }](
 	if err != nil {
 		return err
 	}
+	if ownsProcess(ctx) {
+		relaxTimers(ctx, log)
+	}
 	hangups := catchHangups()
 	n, err := open(&cfg, named, log)
 	if err != nil {
@@ -200,4 +204,17 @@ func newLog(w io.Writer, name string) (*slog.Logger, *slog.LevelVar, error) {
 		return nil, nil, usageError{&config.FieldError{Path: "log", Got: fmt.Sprintf("%q", name), Rule: "debug, info, warn or error"}}
 	}
 	return slog.New(slog.NewTextHandler(w, &slog.HandlerOptions{Level: level})), level, nil
+}
+
+// relaxTimers lets the process wake less often. A node works without that, so a failure is only logged.
+func relaxTimers(ctx context.Context, log *slog.Logger) {
+	err := process.RelaxTimers()
+	if err == nil {
+		return
+	}
+	level := slog.LevelInfo
+	if errors.Is(err, errors.ErrUnsupported) { // the build has cgo, which an operator cannot change
+		level = slog.LevelDebug
+	}
+	log.LogAttrs(ctx, level, "timer slack not set: the node wakes more often", slog.Any("error", err))
 }
