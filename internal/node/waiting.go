@@ -23,11 +23,13 @@ func (n *Node) Waiting(ctx context.Context, q waiting.Query) (page waiting.Page,
 	}
 	err = n.read(ctx, func(r session.Reader) (err error) {
 		s := waiting.Source{Shown: set.Over(r), Stored: r, Ahead: ahead}
+		s.Known, _ = n.waiters.Load().(waiting.Summaries) // nil before the first list
 		s.Overdue = func(space, id string, m *session.Head) (bool, error) { return overdue[space](s.Shown, id, m) }
 		page, err = s.List(q)
 		return err
 	})
 	if err == nil {
+		n.waiters.Store(page.Known)
 		err = n.expandApprovals(ctx, page.Waiting)
 	}
 	page.Incomplete = page.Incomplete || behind

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -29,6 +30,7 @@ type Page struct {
 
 	Totals map[Reason]Total `json:"-"`
 	Damage error            `json:"-"` // one of the damaged records that were passed over
+	Known  Summaries        `json:"-"` // for [Source.Known] of the next list
 }
 
 // Waiter is a session that waits.
@@ -60,17 +62,21 @@ type Source struct {
 	Ahead  map[string][]string // by space, the sessions that have come ahead of it, which no index lists yet
 	// Overdue reports whether the time of a session is over, although no op says so yet. It may be nil.
 	Overdue func(space, id string, m *session.Head) (bool, error)
+	// Known is what an earlier list of this node has found out. It may be nil.
+	Known Summaries
 }
 
 // List reads only the sessions that have a waiting label. It leaves out those that have ended or expired, since nobody can
-// reply there.
+// reply there. Beyond the page, it reads only the head of a session that has not changed since [Source.Known].
 func (s *Source) List(q Query) (Page, error) {
-	page := Page{Waiting: []Waiter{}, Totals: map[Reason]Total{}}
+	page := Page{Waiting: []Waiter{}, Totals: map[Reason]Total{}, Known: Summaries{}}
+	maps.Copy(page.Known, s.Known)
 	for _, space := range q.Spaces {
 		ids, err := s.labelled(space)
 		if err := page.passDamage(err); err != nil {
 			return Page{}, err
 		}
+		page.Known.keepOnly(space, ids)
 		for _, id := range ids {
 			if q.Readable != nil && !q.Readable(space, id) {
 				continue
@@ -125,6 +131,12 @@ func (s *Source) describe(page *Page, allowance *session.Allowance) error {
 		if err != nil {
 			return err
 		}
+		if slices.Contains(w.Reasons, Approval) {
+			w.Approvals, _, err = openApprovals(&session.Source{Reader: s.Shown, Space: w.Space, Session: w.ID, Head: m})
+			if err := page.passDamage(err); err != nil {
+				return err
+			}
+		}
 		w.Labels = m.ShownLabels()
 		for key, value := range w.Labels {
 			size += len(key) + len(value)
@@ -158,13 +170,14 @@ func (p *Page) add(src *session.Source) (err error) {
 		}
 		since, total := reason.since(m), p.Totals[reason]
 		if reason == Approval {
+			var asked time.Time
 			var settled bool
-			w.Approvals, settled, err = openApprovals(src)
+			asked, settled, err = p.Known.firstAsked(src)
 			if settled {
 				continue
 			}
-			if len(w.Approvals) > 0 { // each request writes the label again
-				since = w.Approvals[0].AskedAt
+			if !asked.IsZero() { // each request writes the label again
+				since = asked
 			}
 		}
 		if w.Reasons == nil || since.Before(w.Since) {
@@ -179,25 +192,6 @@ func (p *Page) add(src *session.Source) (err error) {
 		p.Waiting, p.Count = append(p.Waiting, w), p.Count+1
 	}
 	return err
-}
-
-// openApprovals returns the open approvals of a session that has their label. settled says that the label has outlasted its
-// approvals: two sites have each closed one of two, or a redaction has closed the last one. A label that a client has set itself is
-// never settled.
-func openApprovals(src *session.Source) (open []approvals.Approval, settled bool, _ error) {
-	rec, err := approvals.Read(src)
-	if err != nil {
-		return nil, false, err
-	}
-	if open, err = rec.Open(); len(open) > 0 || err != nil {
-		return open, false, err
-	}
-	for _, write := range Approval.ranks(src.Head) {
-		if !rec.Wrote(write.Dot) {
-			return nil, false, nil
-		}
-	}
-	return nil, true, nil
 }
 
 func (p *Page) keepOldest(n int) {

@@ -132,6 +132,47 @@ func (c *counting) Scan(prefix, from []byte, reverse bool) iter.Seq2[session.Ent
 	}
 }
 
+func TestUnchangedApprovalsAreReadOnce(t *testing.T) {
+	t.Parallel()
+	const waiters = 30
+	r := enginetest.NewReplica(t, "a")
+	take := func(id, call string, step session.ApprovalStep) {
+		r.Wall += 1000
+		r.Do(id, session.RecordApproval{Step: step, Call: call, Details: []byte("{}")})
+	}
+	for i := range waiters {
+		id := fmt.Sprint("s", i)
+		r.Do(id, session.OpenSession{})
+		r.Do(id, session.Append{Messages: []session.Draft{{ID: "m", Role: "assistant", Content: []byte(`"May I?"`)}}})
+		take(id, "first", session.StepAsk)
+	}
+	take("s0", "second", session.StepAsk)
+	var known waiting.Summaries
+	listAgain := func(wantFirst string, wantCount int) (records int) {
+		t.Helper()
+		c := &counting{Reader: r.Tx}
+		page, err := (&waiting.Source{Shown: c, Stored: r.Tx, Known: known}).List(waiting.Query{Spaces: []string{enginetest.Space}, Limit: 1})
+		if err != nil || page.Count != wantCount || page.Waiting[0].ID != wantFirst || len(page.Waiting[0].Approvals) == 0 {
+			t.Fatalf("List = %+v, %v, want %s with its approvals as the first of %d", page, err, wantFirst, wantCount)
+		}
+		known = page.Known
+		return c.records
+	}
+	listAgain("s0", waiters)
+	if records := listAgain("s0", waiters); records >= 2*waiters {
+		t.Errorf("the second list reads %d records, want little more than %d heads", records, waiters)
+	}
+	take("s0", "first", session.StepDropped) // the label stays, and the session waits since its second request
+	listAgain("s1", waiters)
+	r.Do("s1", session.RedactMessage{ID: "m"}) // the label stays, and the approval is closed
+	listAgain("s2", waiters-1)
+	take("s2", "first", session.StepDropped)
+	listAgain("s3", waiters-2)
+	if got := len(known[enginetest.Space]); got != waiters-1 {
+		t.Errorf("%d summaries are kept, want %d: one for each session with the label", got, waiters-1)
+	}
+}
+
 func TestOtherSessionsCostNothing(t *testing.T) {
 	t.Parallel()
 	const waiters = 20
