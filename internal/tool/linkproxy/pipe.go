@@ -29,7 +29,7 @@ func newPipe(p *Proxy, c *conn, dir Direction, number uint64) *pipe {
 		proxy: p, conn: c, dir: dir,
 		from: c.client, to: c.target,
 		delay: newDelay(p.seed, number, dir),
-		queue: make(chan chunk, queueChunks),
+		queue: make(chan chunk, p.Window),
 	}
 	if dir == FromTarget {
 		pp.from, pp.to = pp.to, pp.from

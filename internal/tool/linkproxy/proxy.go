@@ -12,7 +12,6 @@ import (
 
 const (
 	chunkBytes  = 32 << 10
-	queueChunks = 64 // in flight per direction; beyond that the sender is held up
 	dialTimeout = 5 * time.Second
 )
 
@@ -75,6 +74,10 @@ type Stats struct{ Pieces, Bytes, Stalls uint64 }
 
 // Proxy forwards connections to one address. Make it with New.
 type Proxy struct {
+	// Window is how many pieces of data may be in flight in each direction of a connection. Beyond that the sender is
+	// held up. It may be changed before Run.
+	Window int
+
 	listenAddr string
 	targetAddr string
 	seed       uint64
@@ -92,6 +95,7 @@ type Proxy struct {
 // connection n gets the same sequence of delays in every run.
 func New(listenAddr, targetAddr string, seed uint64) *Proxy {
 	return &Proxy{
+		Window:     64,
 		listenAddr: listenAddr,
 		targetAddr: targetAddr,
 		seed:       seed,
