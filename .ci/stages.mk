@@ -189,11 +189,12 @@ fuzz:
 	  done; done; \
 	if [ -n "$$failed" ]; then echo "FAILED:$$failed"; exit 1; fi
 
-# bench: answers and turns beside LiteLLM, Redis and PostgreSQL, in about 30 minutes (ARGS=-write updates
-# docs/reference/benchmarks.md).
+# bench: sync, answers and turns beside CouchDB, NATS, LiteLLM, Redis and PostgreSQL, in about 40 minutes (ARGS=-write
+# updates docs/reference/benchmarks.md).
 bench: build integrations/python/.venv internal/tool/bench/.venv
 	$(SHIPPED) $(GO) -C internal/tool/bench build -o '$(CURDIR)/bin/bench' .
-	bin/bench -binary $(BIN) -litellm internal/tool/bench/.venv/bin/litellm $(ARGS)
+	$(SHIPPED) $(GO) build -o bin/nats-server github.com/nats-io/nats-server/v2
+	bin/bench -binary $(BIN) -nats-server bin/nats-server -litellm internal/tool/bench/.venv/bin/litellm $(ARGS)
 
 SOAK ?= ./internal/cluster/gossip ./internal/store ./internal/testing/e2e/... ./sim/live ./cmd/causeway
 # Without RAPID_SEED, the first seed comes from the clock, so that each run explores seeds that no other had. It is printed first.

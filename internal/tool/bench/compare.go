@@ -23,22 +23,19 @@ type part struct {
 }
 
 func parts() []part {
-	return []part{{"answers", answersPart}, {"lasting", lastingPart}, {"alone", alonePart}, {"reads", readPart},
-		{"writes", writePart}, {"python", pythonPart}, {"curve", curvePart}}
+	return []part{{"sync", syncPart}, {"answers", answersPart}, {"lasting", lastingPart}, {"alone", alonePart},
+		{"reads", readPart}, {"writes", writePart}, {"python", pythonPart}, {"curve", curvePart}}
 }
 
 // runParts runs the chosen parts. If one fails, the others still run.
 func (b *bench) runParts(ctx context.Context) error {
-	setting, err1 := b.setting(ctx)
-	version, err2 := versionOf(ctx, b.binary)
-	err := errors.Join(err1, err2)
-	if err == nil && b.write {
-		err = replaceBlock(tablePage, "machine", setting)
+	version, err := versionOf(ctx, b.binary)
+	if err == nil && !slices.Equal(b.only, []string{"sync"}) { // that part names its own machine and peers
+		err = b.showSetting(ctx)
 	}
 	if err != nil {
 		return err
 	}
-	fmt.Print(setting)
 	for _, p := range parts() {
 		if !slices.Contains(b.only, p.name) || ctx.Err() != nil {
 			continue
@@ -94,13 +91,24 @@ func versionsOf(ctx context.Context, programs ...[]string) (string, error) {
 	return strings.Join(versions, ", "), nil
 }
 
-// setting describes the machine and the other programs. It fails if a program is missing.
-func (b *bench) setting(ctx context.Context) (string, error) {
-	versions, err := versionsOf(ctx, []string{"Linux", "uname", "-r"}, []string{localRedis, "redis-server", "--version"},
+// showSetting describes the machine and the other programs, with -write also in the manual. It fails if a program is missing.
+func (b *bench) showSetting(ctx context.Context) error {
+	versions, err1 := versionsOf(ctx, []string{"Linux", "uname", "-r"}, []string{localRedis, "redis-server", "--version"},
 		[]string{localPostgres, postgresProgram("postgres"), "--version"}, []string{"OpenSSL", "openssl", "version"})
-	if err != nil {
-		return "", err
+	machine, err2 := b.describeMachine()
+	if err := errors.Join(err1, err2); err != nil {
+		return err
 	}
+	setting := machine + "\n" + versions + ".\n"
+	fmt.Print(setting)
+	if !b.write {
+		return nil
+	}
+	return replaceBlock(tablePage, "machine", setting)
+}
+
+// describeMachine names the processors and the memory. It fails if the data would not be on a disk.
+func (b *bench) describeMachine() (string, error) {
 	var info unix.Sysinfo_t
 	var disk unix.Statfs_t
 	cpus, err := os.ReadFile("/proc/cpuinfo")
@@ -115,8 +123,8 @@ func (b *bench) setting(ctx context.Context) (string, error) {
 		model = string(found[1])
 	}
 	progress("the load average is %.1f", float64(info.Loads[0])/(1<<unix.SI_LOAD_SHIFT))
-	return fmt.Sprintf("Servers and clients share %d cores (%s) and %.0f GB of memory.\n%s.\n",
-		runtime.NumCPU(), model, float64(info.Totalram)*float64(info.Unit)/1e9, versions), nil
+	return fmt.Sprintf("Servers and clients share %d cores (%s) and %.0f GB of memory.",
+		runtime.NumCPU(), model, float64(info.Totalram)*float64(info.Unit)/1e9), nil
 }
 
 // arguments gives the flags that repeat a part of this run.

@@ -1,11 +1,13 @@
 package main
 
 import (
+	"bytes"
 	"encoding/json"
 	"path/filepath"
 	"strings"
 	"testing"
 	"time"
+	"unicode/utf8"
 )
 
 func TestPagesQuoteTheTable(t *testing.T) {
@@ -42,6 +44,29 @@ func TestMessagesAreJSONOfOneSize(t *testing.T) {
 				t.Fatalf("%d bytes: %s", len(m), m)
 			}
 		}
+	}
+}
+
+func TestMessagesOfACorpusAreJSONOfOneSize(t *testing.T) {
+	t.Parallel()
+	english := newCorpus(strings.Repeat("A \"quote\", a \\, a #mark and\na Straße. ", 100))
+	for _, text := range []*corpus{english, english.inChinese()} {
+		session := talk{name: "s", text: text}
+		for range 50 { // the text starts over several times
+			m := session.next()
+			if len(m) != payloadBytes || !json.Valid(m) || !utf8.Valid(m) || bytes.Count(m, []byte{markSign}) != 1 {
+				t.Fatalf("%d bytes: %s", len(m), m)
+			}
+		}
+	}
+}
+
+func TestMissingPeerIsNamed(t *testing.T) {
+	t.Parallel()
+	s := &stage{bench: &bench{couchdb: filepath.Join(t.TempDir(), "absent")}}
+	err := syncPart(t.Context(), s)
+	if err == nil || !strings.Contains(err.Error(), "needs CouchDB") {
+		t.Errorf("the part sync without CouchDB: %v; want an error that names it", err)
 	}
 }
 
@@ -126,8 +151,19 @@ func TestHeadlineReadsANewReport(t *testing.T) {
 		}
 		r.sections = append(r.sections, sec)
 	}
+	for _, title := range []string{uploadTitle, syncedTurnTitle, idleLinkTitle, diskTitle} {
+		sec := section{title: title}
+		for name, figure := range map[string]string{oneCore: "1,200 B", couchPeer: "600 B", natsPeer: "700 B"} {
+			res := result{name: name}
+			for _, row := range syncHeadline() {
+				res.more = append(res.more, cell{row.column, figure})
+			}
+			sec.results = append(sec.results, res)
+		}
+		r.sections = append(r.sections, sec)
+	}
 	text, err := headline(r.markdown())
-	for _, want := range []string{"| 1 µs | 2 µs | 3 µs |", "| 11 ms | 12 ms | 13 ms |", "| 21 µs | 22 µs | 23 µs |",
+	for _, want := range []string{"| 1,200 B | **600 B** | 700 B |", "| 1 µs | 2 µs | 3 µs |", "| 11 ms | 12 ms | 13 ms |", "| 21 µs | 22 µs | 23 µs |",
 		"1,001", "differ by 20 %", "1,002", "1,003", "1,004", "2.00 times", "2.50 times", "104 ms", "105 ms"} {
 		if err != nil || !strings.Contains(text, want) {
 			t.Errorf("the headline lacks %q: %s, %v", want, text, err)

@@ -25,7 +25,10 @@ func (s *stage) serve(ctx context.Context, c *exec.Cmd, as *syscall.Credential, 
 	}
 	s.stops = append(s.stops, p.stop)
 	var why error
-	if err := until(ctx, 30*time.Second, func() (bool, error) {
+	if err := until(ctx, 5*time.Minute, func() (bool, error) {
+		if !p.Alive() {
+			return false, fmt.Errorf("%s has ended: %s", c.Path, p.Output())
+		}
 		why = try()
 		return why == nil, nil
 	}); err != nil {

@@ -2,7 +2,7 @@
 // It is a module of its own, so that users of causeway do not require its database driver and its charts. Run it in the
 // root of the repository:
 //
-//	make bench                           the comparison with LiteLLM, Redis and PostgreSQL
+//	make bench                           the comparison with CouchDB, NATS, LiteLLM, Redis and PostgreSQL
 //	make bench ARGS=-write               the same, written into the manual
 //	make bench ARGS='-only alone'        one part of it
 //	make bench ARGS='-only fleet,idle'   some of the benchmarks for sizing
@@ -15,6 +15,8 @@
 // A part (parts.go) starts systems (systems.go) and measures trials (trial.go) in alternating rounds. A trial repeats
 // a step, such as a turn, through a talker (talks.go), of which each protocol has one. The results make a report
 // (report.go), which -write puts into the manual (pages.go).
+//
+// The part "sync" (sync.go) measures pairs of an edge and its core (pair.go). Each system's pair has a file of its own.
 //
 // The part "answers" (answers.go) streams the answers of a scripted model through gateways to chat clients (chat.go).
 //

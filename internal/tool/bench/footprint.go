@@ -24,6 +24,7 @@ type way struct {
 
 func newLink(ctx context.Context, nats string) (*way, error) {
 	l := &way{proxy: linkproxy.New("127.0.0.1:0", strings.TrimPrefix(nats, "nats://"), 1), done: make(chan error, 1)}
+	l.proxy.Window = 4096 // so that the proxy does not hold up a protocol that sends many small pieces
 	if err := l.proxy.Listen(ctx); err != nil {
 		return nil, err
 	}

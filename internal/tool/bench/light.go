@@ -4,9 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"time"
@@ -31,7 +29,6 @@ type site struct {
 }
 
 // measureLight measures what an idle edge takes of its machine, beside redis-server and a leaf node of nats-server.
-// Both programs must be in the path.
 func measureLight(ctx context.Context, b *bench) (err error) {
 	s := &stage{bench: b, dir: filepath.Join(b.dir, "light")}
 	defer func() { err = errors.Join(err, s.clear()) }()
@@ -114,25 +111,6 @@ func (s *stage) startLeaf(ctx context.Context) (*process, error) {
 		return nil, err
 	}
 	return s.startNATS(ctx, "leaf", fmt.Sprintf(`remotes: [{url: "nats://%s"}]`, hub))
-}
-
-func (s *stage) startNATS(ctx context.Context, name, leafnodes string) (*process, error) {
-	addr, err := s.ports.Address(ports.Loopback)
-	if err != nil {
-		return nil, err
-	}
-	dir := filepath.Join(s.dir, name)
-	config := fmt.Appendf(nil, "listen: %s\njetstream {store_dir: %q, domain: %s}\nleafnodes {%s}\n", addr, dir, name, leafnodes)
-	if err := os.WriteFile(dir+".conf", config, 0o600); err != nil {
-		return nil, err
-	}
-	return s.serve(ctx, exec.Command("nats-server", "-c", dir+".conf"), nil, func() error {
-		conn, err := net.Dial("tcp", addr)
-		if err != nil {
-			return err
-		}
-		return conn.Close()
-	})
 }
 
 // idleCosts measures processes in the same stretches of time. The cheapest stretch of each counts.

@@ -32,6 +32,8 @@ type bench struct {
 
 	earlier string // another causeway that the part "lasting" measures too, or empty
 	litellm string // the command of LiteLLM's proxy, or empty
+	couchdb string // the command of CouchDB
+	nats    string // the command of nats-server
 
 	ports   ports.Set
 	started atomic.Int64 // servers so far
@@ -133,7 +135,7 @@ func parseFlags(args []string) (*bench, error) {
 	b, whole := &bench{}, strings.Join(partNames, ",")
 	fs := flag.NewFlagSet("bench", flag.ContinueOnError)
 	only := fs.String("only", whole, "parts of the comparison, or benchmarks for sizing, with commas; sizing: all of those; aged: those of the aged fleet")
-	fs.BoolVar(&b.quick, "quick", false, "one short round, in place of -rounds and -span; for lasting and sizing also a tenth of the size")
+	fs.BoolVar(&b.quick, "quick", false, "one short round, in place of -rounds and -span; for sync, lasting and sizing also a tenth of the size")
 	fs.IntVar(&b.rounds, "rounds", 3, "times that each figure is measured; in the part lasting, cycles through all sessions")
 	fs.DurationVar(&b.span, "span", 1500*time.Millisecond, "length of one measurement of throughput")
 	fs.BoolVar(&b.write, "write", false, "put the results of the chosen parts into the manual")
@@ -141,6 +143,8 @@ func parseFlags(args []string) (*bench, error) {
 	fs.StringVar(&b.earlier, "earlier", "", "an earlier causeway, which the part lasting measures in the same run")
 	fs.StringVar(&b.python, "python", "integrations/python/.venv/bin/python", "a Python with the OpenAI Agents SDK")
 	fs.StringVar(&b.litellm, "litellm", "", "the litellm command of a virtual environment, for the part answers and the benchmark responses")
+	fs.StringVar(&b.couchdb, "couchdb", "couchdb", "the command of CouchDB 3, for the part sync")
+	fs.StringVar(&b.nats, "nats-server", "nats-server", "the command of nats-server 2.11 or later, for the part sync and the benchmark light")
 	if err := fs.Parse(args); err != nil {
 		return nil, err
 	}

@@ -3,6 +3,7 @@ package main
 import (
 	"errors"
 	"fmt"
+	"math"
 	"os"
 	"slices"
 	"strconv"
@@ -17,10 +18,11 @@ const (
 	blockEnd = "<!-- end of what make bench writes -->\n"
 )
 
-// headlinePages returns the part of the headline that each page quotes. The README has only its table.
+// headlinePages returns the part of the headline that each page quotes. The README has only its tables.
 func headlinePages(headline string) map[string]string {
-	table, _, _ := strings.Cut(headline, "|\n\n")
-	return map[string]string{"README.md": table + "|\n\n", "docs/start/comparison.md": headline}
+	const tableEnd = "|\n\n"
+	tables := headline[:strings.LastIndex(headline, tableEnd)+len(tableEnd)]
+	return map[string]string{"README.md": tables, "docs/start/comparison.md": headline}
 }
 
 // blockBegin is the line before a block. The blocks of tablePage have names; a headline has none.
@@ -53,7 +55,7 @@ func replaceBlock(file, name, block string) error {
 	return os.WriteFile(file, []byte(before+blockBegin(name)+block+blockEnd+after), 0o644)
 }
 
-// headline sums up answers and turns. It reads the table as a page has it, so that a test can hold the pages against each other.
+// headline sums up sync, answers and turns. It reads the table as a page has it, so that a test can hold the pages against each other.
 func headline(table string) (string, error) {
 	const rate, p50 = rateColumn, p50Column
 	var err error
@@ -72,6 +74,11 @@ func headline(table string) (string, error) {
 		return ""
 	}
 	var text strings.Builder
+	fmt.Fprintf(&text, "\n| sync, with messages of %d B | causeway | CouchDB | a NATS leaf node, which merges nothing |\n|---|--:|--:|--:|\n", payloadBytes)
+	for _, row := range syncHeadline() {
+		cells := []string{cell(row.title, oneCore, row.column), cell(row.title, couchPeer, row.column), cell(row.title, natsPeer, row.column)}
+		fmt.Fprintf(&text, "| %s | %s |\n", row.what, strings.Join(markLowest(cells), " | "))
+	}
 	fmt.Fprintf(&text, "\n| streamed answers | an edge, which also stores them | LiteLLM's proxy | Go's %s |\n|---|--:|--:|--:|\n", reverseProxy)
 	addRow := func(what, title, column string) {
 		fmt.Fprint(&text, "| ", what)
@@ -93,6 +100,40 @@ func headline(table string) (string, error) {
 		cell(costTitle, productionEdge, bothColumn), cell(costTitle, productionEdge+withRecords, bothColumn),
 		cell(aloneTitle, productionEdge, p50), farTrip.Milliseconds(), cell(aloneTitle, farName(localPostgres), p50))
 	return text.String(), err
+}
+
+// quote is a row of the headline, and the place of its figures in the results.
+type quote struct{ what, title, column string }
+
+func syncHeadline() []quote {
+	return []quote{
+		{"catching up with " + grouped(backlogMessages) + " messages, over a round trip of 80 ms", uploadTitle, tripColumn(shopTrip)},
+		{"the same over 600 ms", uploadTitle, tripColumn(satelliteTrip)},
+		{"processor time for a turn, at full speed", syncedTurnTitle, fullSpeedColumn},
+		{"the same at 10 turns a second", syncedTurnTitle, pacedColumn},
+		{"bytes a minute on an idle link", idleLinkTitle, idleColumn},
+		{"disk for a message at the core; only causeway has a search index", diskTitle, coreDiskColumn},
+	}
+}
+
+// markLowest puts the lowest of some figures with the same unit in bold type.
+func markLowest(cells []string) []string {
+	values := make([]float64, len(cells))
+	for i, cell := range cells {
+		number, _, _ := strings.Cut(strings.ReplaceAll(cell, ",", ""), " ")
+		value, err := strconv.ParseFloat(number, 64)
+		if err != nil {
+			value = math.Inf(1) // the cell has no figure
+		}
+		values[i] = value
+	}
+	marked := slices.Clone(cells)
+	for i, value := range values {
+		if value == slices.Min(values) && !math.IsInf(value, 1) {
+			marked[i] = "**" + cells[i] + "**"
+		}
+	}
+	return marked
 }
 
 // readableTime turns a cell of 1,000 µs or more into milliseconds: "15,516 µs" becomes "15.5 ms". Other cells stay.

@@ -31,6 +31,9 @@ type talk struct {
 	callAt                             int    // within variedPeriod
 	further                            int    // turns that a varied session has before the load, beyond historyMessages
 	authorization                      string // a line of the header, or empty
+
+	text      *corpus  // of the messages; if it is nil, they repeat one sentence
+	sequences []uint64 // of the messages, in a stream of NATS
 }
 
 func newTalks(prefix string, n int, tools bool) []talk {
@@ -108,6 +111,9 @@ func (t *talk) next() []byte {
 	}
 	t.length++
 	m = t.appendMark(append(m, `,"content":"`...))
+	if t.text != nil {
+		return append(t.text.appendNext(m, payloadBytes-len(m)-len(`"}`)), `"}`...)
+	}
 	const end = `n"}` // the letter completes an escape that was cut
 	for t.japanese && len(m)+len(japaneseProse)+len(end) <= payloadBytes {
 		m = append(m, japaneseProse...)
