@@ -3,9 +3,12 @@ package session
 import (
 	"crypto/sha256"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/causeway-sync/causeway/vclock"
 )
 
 // ApprovalStep is one step in the record of an approval; see package approvals. The values are stored.
@@ -81,6 +84,18 @@ func ApprovalKey(message, call string) string {
 func IsApprovalKey(key string) bool {
 	number, padded := strings.CutPrefix(key[strings.LastIndexByte(key, ':')+1:], "0")
 	return padded && number != "" && len(number) <= 3
+}
+
+// HasOpenRequest reports whether the ledger of an [ApprovalKey] has a request that is not followed by two whole steps, of which
+// the second can only be an outcome. The session has a [RecAsking] record for each such ledger.
+func (l Ledger) HasOpenRequest() bool {
+	closed := map[vclock.Dot]bool{}
+	for _, c := range l {
+		if before, ok := l.Find(c.Over); ok && len(c.Done) > 0 {
+			closed[l[before].Over] = true
+		}
+	}
+	return slices.ContainsFunc(l, func(c StoredClaim) bool { return c.Over.IsZero() && !closed[c.Dot] })
 }
 
 // WithCaller returns the key of a ledger with another id in the place of its [CallerOf], which must not be empty.

@@ -75,7 +75,8 @@ func checkConflicts(t rapid.TB, r *enginetest.Replica) {
 		if !m.Erased {
 			m.HasContested, m.InConflictIndex = false, false
 			_, err = session.ClearPrefix(anew, session.NamedKey(enginetest.Space, id, session.RecContested, ""), -1)
-			err = errors.Join(err, session.PutHead(anew, enginetest.Space, id, m))
+			_, unread = session.ClearPrefix(anew, session.NamedKey(enginetest.Space, id, session.RecAsking, ""), -1)
+			err = errors.Join(err, unread, session.PutHead(anew, enginetest.Space, id, m))
 			_, unread = merge.FindConflicts(anew, enginetest.Space, id)
 		}
 		if err := errors.Join(err, unread); err != nil {
@@ -97,7 +98,7 @@ func (h *contestedHistory) step() {
 	try := func(r *enginetest.Replica, do session.Action) { // a refusal is fine
 		_, _ = r.Try(session.Command{Session: "s", Do: do})
 	}
-	switch rapid.Uint64().Draw(t, "step") * 0x9e3779b97f4a7c15 >> 32 % 16 { // rapid prefers small numbers
+	switch rapid.Uint64().Draw(t, "step") * 0x9e3779b97f4a7c15 >> 32 % 18 { // rapid prefers small numbers
 	case 0, 1:
 		h.History.Step()
 	case 2:
@@ -137,6 +138,11 @@ func (h *contestedHistory) step() {
 		}
 	case 12:
 		r.Scrub("s")
+	case 14, 15:
+		steps := []session.ApprovalStep{session.StepAsk, session.StepApprove, session.StepRan}
+		for _, step := range steps[:rapid.IntRange(1, len(steps)).Draw(t, "steps of an approval")] {
+			try(r, session.RecordApproval{Step: step, Call: "c", Details: []byte(`{}`)})
+		}
 	case 13:
 		enginetest.SyncAll(h.Rs...)
 	default:
@@ -246,7 +252,7 @@ func readsOf(t *testing.T, r *enginetest.Replica, call func(tx session.Tx) error
 }
 
 // callCosts returns the reads of everyday calls in a session that has one conflict, and has collected n of each: edits,
-// redactions, messages that two sites have put, and tool calls.
+// redactions, messages that two sites have put, approvals, and tool calls.
 func callCosts(t *testing.T, n int) map[string]int {
 	r, b := withConflict(t), enginetest.NewReplica(t, "c")
 	b.PullAll(r)
@@ -262,6 +268,9 @@ func callCosts(t *testing.T, n int) map[string]int {
 		r.Do("s", session.Append{Messages: []session.Draft{{ID: "e" + id, Role: "user", Content: []byte(`"a"`)}, {ID: "r" + id, Role: "user", Content: []byte(`"a"`)}, call(id)}})
 		r.Do("s", session.EditMessage{ID: "e" + id, Content: []byte(`"b"`)})
 		r.Do("s", session.RedactMessage{ID: "r" + id})
+		for _, step := range []session.ApprovalStep{session.StepAsk, session.StepApprove, session.StepRan} {
+			r.Do("s", session.RecordApproval{Step: step, Call: id, Details: []byte(`{}`)})
+		}
 		claim := r.Do("s", session.ClaimTool{Call: id, By: "w"}).Ops[0].Dot
 		claim = r.Do("s", session.ClaimTool{Call: id, By: "v", Over: &claim}).Ops[0].Dot
 		r.Do("s", session.CompleteTool{Claim: claim, Result: []byte(`1`)})
@@ -284,6 +293,9 @@ func callCosts(t *testing.T, n int) map[string]int {
 	}
 	write("append", session.Append{Messages: []session.Draft{{ID: "last", Role: "user", Content: []byte(`"a"`)}, call("new")}})
 	write("edit", session.EditMessage{ID: "last", Content: []byte(`"b"`)})
+	for _, step := range []session.ApprovalStep{session.StepAsk, session.StepApprove, session.StepRan} {
+		write("approval: "+string(step), session.RecordApproval{Step: step, Call: "new", Details: []byte(`{}`)})
+	}
 	claim := write("claim", session.ClaimTool{Call: "new", By: "w"}).Ops[0].Dot
 	write("claim by arguments", session.ClaimTool{Tool: "f", By: "w"})
 	write("complete", session.CompleteTool{Claim: claim, Result: []byte(`1`)})

@@ -44,6 +44,7 @@ const (
 	RecPin         = 'I' // + id of a message that is or was pinned, see pins.go
 	RecSkip        = 'S' // + first or last slot of a range without live messages: the other end
 	RecTool        = 'b' // + key: ledger of a tool call
+	RecAsking      = 'J' // + key of a ledger of approvals, while it has an open request
 	recCallID      = 'j' // + digest of the id of a tool call: messages that opened one
 	recResults     = 'q' // + slot of a message: results of its calls
 	RecText        = 't' // + name: head of a text

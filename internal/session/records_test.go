@@ -23,6 +23,7 @@ func everyKind(tb testing.TB) *enginetest.Replica {
 	bodies := []session.Body{ // with records that the samples do not make
 		session.Put{ID: "m1", Role: "user", Content: []byte(`"twice"`)}, session.Adjust{Changes: []session.Adjustment{{Path: "/counter", By: 1}}},
 		session.Put{Role: "assistant", ToolCalls: []byte(`[{"id":"c1","type":"function","function":{"name":"f","arguments":"{}"}}]`)},
+		session.Claim{Key: session.ApprovalKey("", "c2"), By: "ann"},
 	}
 	for _, op := range sampleOps() {
 		bodies = append(bodies, op.Body)
@@ -82,7 +83,7 @@ func TestPurgeLeavesNoRecord(t *testing.T) {
 var lookups = map[byte]bool{
 	session.RecMessage: true, session.RecKey: true, session.RecEpoch: true, session.RecCallID: true, session.RecResults: true, session.RecUnknown: true,
 	session.RecSystem: true, session.RecPin: true, session.RecWithdrawn: true,
-	session.RecSkip: true, session.RecContested: true,
+	session.RecSkip: true, session.RecContested: true, session.RecAsking: true,
 	'W': true, // what clients had seen. It decides only the listing, and digests have the order of the tree
 }
 

@@ -345,7 +345,7 @@ func TestClosedApprovalsAreNotRead(t *testing.T) {
 		if list, failed := approvals.List(open, enginetest.Space, "s", true); len(list) != 1 || errors.Join(err, failed) != nil {
 			t.Fatal(list, err, failed)
 		}
-		return [2]int{document.gets + document.scanned, open.gets}
+		return [2]int{document.gets + document.scanned, open.gets + open.scanned}
 	}
 	before := costs()
 	for i := range 100 {

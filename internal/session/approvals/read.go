@@ -10,33 +10,35 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// Record is the approvals of a session at one moment. It has their ledgers, and reads ops only as its methods need them.
+// Record is the approvals of a session. It reads ledgers and ops only as its methods need them.
 type Record struct {
-	src     *session.Source
-	ledgers map[string]session.Ledger
-	claims  map[string]vclock.Dot // by name; imported ops keep their first names
+	src    *session.Source
+	claims map[string]vclock.Dot // by name; imported ops keep their first names
 }
 
-// Read returns the record of a session. It reads no op.
-func Read(src *session.Source) (*Record, error) {
-	rec := &Record{src: src, ledgers: map[string]session.Ledger{}, claims: map[string]vclock.Dot{}}
+// RecordOf returns the record of a session.
+func RecordOf(src *session.Source) *Record { return &Record{src: src, claims: map[string]vclock.Dot{}} }
+
+// keys returns the keys of ledgers of approvals that begin and end as given, among the session's records of one kind.
+func (rec *Record) keys(kind byte, begin, end string) (keys []string, _ error) {
+	src := rec.src
 	if !src.Head.HasTools {
-		return rec, nil
+		return nil, nil
 	}
-	prefix := session.NamedKey(src.Space, src.Session, session.RecTool, "")
+	prefix := session.NamedKey(src.Space, src.Session, kind, begin)
 	for e, err := range src.Reader.Scan(prefix, nil, false) {
 		if err != nil {
 			return nil, fmt.Errorf("scan approvals of session %s: %w", src.Session, err)
 		}
-		key := string(e.Key[len(prefix):])
-		if !session.IsApprovalKey(key) {
-			continue
-		}
-		if rec.ledgers[key], err = session.DecodeLedger(e.Key, e.Value); err != nil {
-			return nil, err
+		if key := begin + string(e.Key[len(prefix):]); session.IsApprovalKey(key) && strings.HasSuffix(key, end) {
+			keys = append(keys, key)
 		}
 	}
-	return rec, nil
+	return keys, nil
+}
+
+func (rec *Record) ledger(key string) (session.Ledger, error) {
+	return session.LedgerAt(rec.src.Reader, rec.src.Space, rec.src.Session, key)
 }
 
 // List returns the approvals of a visible session, the oldest first. With open it leaves out those that are closed.
@@ -45,14 +47,11 @@ func List(r session.Reader, space, id string, open bool) ([]Approval, error) {
 	if err != nil {
 		return nil, err
 	}
-	rec, err := Read(&session.Source{Reader: r, Space: space, Session: id, Head: m})
-	if err != nil {
-		return nil, err
-	}
+	rec := RecordOf(&session.Source{Reader: r, Space: space, Session: id, Head: m})
 	if open {
 		return rec.Open()
 	}
-	return rec.collect(func(string, session.Ledger) bool { return true })
+	return rec.collectAll(session.RecTool, "")
 }
 
 // Written returns the approval that a command has written to, in its present state. ops are those of the command.
@@ -61,10 +60,7 @@ func Written(r session.Reader, space, id string, do *session.RecordApproval, ops
 	if err != nil {
 		return nil, err
 	}
-	rec, err := Read(&session.Source{Reader: r, Space: space, Session: id, Head: m})
-	if err != nil {
-		return nil, err
-	}
+	rec := RecordOf(&session.Source{Reader: r, Space: space, Session: id, Head: m})
 	message := do.Message
 	for i := range ops {
 		if claim, ok := ops[i].Body.(session.Claim); ok {
@@ -80,19 +76,8 @@ func Written(r session.Reader, space, id string, do *session.RecordApproval, ops
 
 // Open returns the approvals that are not closed, the oldest first.
 func (rec *Record) Open() ([]Approval, error) {
-	list, err := rec.collect(func(_ string, l session.Ledger) bool { return !allClosed(l) })
+	list, err := rec.collectAll(session.RecAsking, "")
 	return slices.DeleteFunc(list, func(a Approval) bool { return a.Status == Closed }), err
-}
-
-// allClosed reports whether each request in a ledger is followed by two whole steps, of which the second can only be an outcome.
-func allClosed(l session.Ledger) bool {
-	closed := map[vclock.Dot]bool{}
-	for _, c := range l {
-		if before, ok := l.Find(c.Over); ok && len(c.Done) > 0 {
-			closed[l[before].Over] = true
-		}
-	}
-	return !slices.ContainsFunc(l, func(c session.StoredClaim) bool { return c.Over.IsZero() && !closed[c.Dot] })
 }
 
 // Find returns the approval of a call, or nil. Without a message it takes the latest open one, or else the latest one.
@@ -107,44 +92,52 @@ func (rec *Record) Find(call, message string) (*Approval, error) {
 	}
 	wanted := session.ApprovalKey(message, call)
 	if message != "" {
-		return latest(rec.collect(func(key string, _ session.Ledger) bool { return key == wanted }))
+		return latest(rec.collect(wanted))
 	}
 	if a, err := latest(rec.Open()); a != nil || err != nil {
 		return a, err
 	}
-	return latest(rec.collect(func(key string, _ session.Ledger) bool { return strings.HasSuffix(key, wanted) }))
+	return latest(rec.collectAll(session.RecTool, wanted))
 }
 
 // LastClaim returns the claim of the latest step of an approval that the record has returned. The next step takes it over.
 func (rec *Record) LastClaim(a *Approval) vclock.Dot { return rec.claims[a.last] }
 
 // HasMessage reports whether an approval belongs to the message with this id.
-func (rec *Record) HasMessage(id string) bool {
-	for key := range rec.ledgers {
-		if session.CallerOf(key) == id {
-			return true
-		}
-	}
-	return false
+func (rec *Record) HasMessage(id string) (bool, error) {
+	keys, err := rec.keys(session.RecTool, id+":0", "")
+	return slices.ContainsFunc(keys, func(key string) bool { return session.CallerOf(key) == id }), err
 }
 
 // Wrote reports whether an op directly follows a request in its feed, as the label does that the request sets.
-func (rec *Record) Wrote(op vclock.Dot) bool {
+func (rec *Record) Wrote(op vclock.Dot) (bool, error) {
 	op.Seq--
-	for _, l := range rec.ledgers {
-		if slices.ContainsFunc(l, func(c session.StoredClaim) bool { return c.Over.IsZero() && slices.Contains(c.Done, op) }) {
-			return true
+	keys, err := rec.keys(session.RecTool, "", "")
+	for _, key := range keys {
+		l, err := rec.ledger(key)
+		if err != nil || slices.ContainsFunc(l, func(c session.StoredClaim) bool { return c.Over.IsZero() && slices.Contains(c.Done, op) }) {
+			return err == nil, err
 		}
 	}
-	return false
+	return false, err
 }
 
-// collect returns the approvals in the chosen ledgers, the oldest first.
-func (rec *Record) collect(chosen func(key string, l session.Ledger) bool) ([]Approval, error) {
+// collectAll is [Record.collect] for the keys of one kind of record that have an ending.
+func (rec *Record) collectAll(kind byte, end string) ([]Approval, error) {
+	keys, err := rec.keys(kind, "", end)
+	if err != nil {
+		return nil, err
+	}
+	return rec.collect(keys...)
+}
+
+// collect returns the approvals in some ledgers, the oldest first.
+func (rec *Record) collect(keys ...string) ([]Approval, error) {
 	var dots []vclock.Dot
-	for key, l := range rec.ledgers {
-		if !chosen(key, l) {
-			continue
+	for _, key := range keys {
+		l, err := rec.ledger(key)
+		if err != nil {
+			return nil, err
 		}
 		for _, c := range l {
 			dots = append(append(dots, c.Dot), c.Done...)

@@ -14,10 +14,7 @@ import (
 
 // recordApproval makes the ops of a step; see package approvals. If the approval has the step, it sets w.found.
 func (w *author) recordApproval(do *session.RecordApproval) ([]session.Body, error) {
-	rec, err := approvals.Read(w.source())
-	if err != nil {
-		return nil, err
-	}
+	rec := approvals.RecordOf(w.source())
 	if do.Step == session.StepAsk {
 		return w.askApproval(rec, *do)
 	}
@@ -164,11 +161,7 @@ func (c *clearing) endedWaits(removals []session.Body) ([]string, error) {
 	if len(keys) == 0 || len(kept) == 0 {
 		return keys, nil
 	}
-	rec, err := approvals.Read(&c.Source)
-	if err != nil {
-		return nil, err
-	}
-	open, err := rec.Open()
+	open, err := approvals.RecordOf(&c.Source).Open()
 	if slices.ContainsFunc(open, func(a approvals.Approval) bool { return slices.Contains(kept, a.Message) }) {
 		keys = slices.DeleteFunc(keys, session.Among(waiting.Approval.Removal().Remove))
 	}

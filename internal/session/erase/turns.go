@@ -64,9 +64,8 @@ type pass struct {
 	requests  []session.ErasureRequest
 	departure *session.Departure
 	hers      func(tag string) bool
-	receipts  []session.Digest  // the labels of the receipts of those who leave
-	approvals *approvals.Record // nil until it is needed
-	names     []session.Op      // by which the session has the labels of the requests
+	receipts  []session.Digest // the labels of the receipts of those who leave
+	names     []session.Op     // by which the session has the labels of the requests
 
 	completes bool // the op of the last step completes a claim
 
@@ -337,14 +336,9 @@ func (p *pass) takeResult(dot vclock.Dot) error {
 
 // takeNamelessResult is for the result of a call in a removed message. Only an approval says whose that message was. Without
 // one the result may be hers, so it goes with each departure that covers it.
-func (p *pass) takeNamelessResult(result *session.Op, message string) (err error) {
-	if p.approvals == nil {
-		if p.approvals, err = approvals.Read(p.src); err != nil {
-			return err
-		}
-	}
-	if p.approvals.HasMessage(message) {
-		return nil
+func (p *pass) takeNamelessResult(result *session.Op, message string) error {
+	if approved, err := approvals.RecordOf(p.src).HasMessage(message); approved || err != nil {
+		return err
 	}
 	for _, label := range p.receipts {
 		covered, err := p.covers(result, label)

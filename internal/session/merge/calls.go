@@ -84,6 +84,7 @@ func (a *applier) putResults(caller uint64, list []session.CallResult) error {
 
 func (a *applier) putLedger(tool string, l session.Ledger) error {
 	a.Head.HasTools = true
+	a.touch(session.RecTool, tool)
 	if err := a.Tx.Put(session.NamedKey(a.Op.Space, a.Op.Session, session.RecTool, tool), l.Append(nil)); err != nil {
 		return fmt.Errorf("store ledger of tool call %.80q: %w", tool, err)
 	}
@@ -95,7 +96,6 @@ func (a *applier) claim(x *session.Claim) error {
 	if err != nil {
 		return err
 	}
-	a.touch(session.RecTool, x.Key)
 	at, _ := l.Find(a.Op.Dot)
 	c := session.StoredClaim{Dot: a.Op.Dot}
 	if a.Op.Deps.Covers(x.Over) {

@@ -12,9 +12,9 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// This file keeps the marks of what may have a conflict; see [session.ContestedKey]. Whoever changes a record that can hold a
-// conflict calls [applier.touch]. Before the head is stored, each mark is derived anew from the records as they are then. So
-// the marks do not depend on the order of ops.
+// This file keeps the marks of what may have a conflict, see [session.ContestedKey], and those of open approvals. Whoever
+// changes a record that can hold either calls [applier.touch]. Before the head is stored, each mark is derived anew from the
+// records as they are then. So the marks do not depend on the order of ops.
 
 // touch notes that a record of the session has changed, or was deleted.
 func (a *applier) touch(kind byte, name string) {
@@ -97,11 +97,16 @@ func (a *applier) markTouched() error {
 	for _, c := range slices.Compact(a.touched) {
 		var contested bool
 		var err error
-		switch c.Kind {
-		case session.RecRegister:
+		switch {
+		case c.Kind == session.RecRegister:
 			paths = append(paths, c.Name)
 			continue
-		case session.RecTool:
+		case c.Kind == session.RecTool && session.IsApprovalKey(c.Name):
+			if err := a.markAsking(c.Name); err != nil {
+				return err
+			}
+			continue
+		case c.Kind == session.RecTool:
 			contested, err = a.toolContested(c.Name)
 		default:
 			contested, err = a.messageContested(c.Name)
@@ -155,6 +160,18 @@ func (a *applier) mark(kind byte, name string, contested bool) error {
 	return nil
 }
 
+// markAsking keeps the [session.RecAsking] record of a ledger of approvals.
+func (a *applier) markAsking(key string) error {
+	l, err := session.LedgerAt(a.Tx, a.Op.Space, a.Op.Session, key)
+	switch {
+	case unreadable(err) || l.HasOpenRequest():
+		return a.Tx.Put(a.key(session.RecAsking, key), nil)
+	case err != nil:
+		return err
+	}
+	return a.Tx.Delete(a.key(session.RecAsking, key))
+}
+
 // messageContested reports whether a message that is not redacted has concurrent edits or puts that differ.
 func (a *applier) messageContested(id string) (bool, error) {
 	edits, err := session.EditsAt(a.Tx, a.Op.Space, a.Op.Session, id)
@@ -179,9 +196,6 @@ func (a *applier) messageContested(id string) (bool, error) {
 
 // toolContested reports whether several executors have claims of a call that nobody has taken over.
 func (a *applier) toolContested(key string) (bool, error) {
-	if session.IsApprovalKey(key) {
-		return false, nil
-	}
 	l, err := session.LedgerAt(a.Tx, a.Op.Space, a.Op.Session, key)
 	if err != nil {
 		return false, err

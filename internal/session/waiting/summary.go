@@ -52,17 +52,14 @@ func (all Summaries) firstAsked(src *session.Source) (at time.Time, settled bool
 // approvals: two sites have each closed one of two, or a redaction has closed the last one. A label that a client has set itself is
 // never settled.
 func openApprovals(src *session.Source) (open []approvals.Approval, settled bool, _ error) {
-	rec, err := approvals.Read(src)
-	if err != nil {
-		return nil, false, err
-	}
-	open, err = rec.Open()
+	rec := approvals.RecordOf(src)
+	open, err := rec.Open()
 	if len(open) > 0 || err != nil {
 		return open, false, err
 	}
 	for _, write := range Approval.ranks(src.Head) {
-		if !rec.Wrote(write.Dot) {
-			return nil, false, nil
+		if wrote, err := rec.Wrote(write.Dot); !wrote {
+			return nil, false, err
 		}
 	}
 	return nil, true, nil

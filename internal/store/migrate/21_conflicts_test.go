@@ -26,6 +26,8 @@ func TestEarlierConflictsAreMarked(t *testing.T) {
 		r.Do("s", enginetest.Patch(`{"shelf":"`+by+`"}`))
 	}
 	a.PullAll(b)
+	a.Do("s", session.Append{Messages: []session.Draft{enginetest.Call(`[{"id":"c","name":"f"}]`)}})
+	a.Do("s", session.RecordApproval{Step: session.StepAsk, Call: "c", Details: []byte(`{}`)})
 	want := maps.Clone(a.Tx.Values)
 	unmark := func() {
 		m, err := session.HeadAt(a.Tx, enginetest.Space, "s")
@@ -34,7 +36,8 @@ func TestEarlierConflictsAreMarked(t *testing.T) {
 		}
 		m.HasContested, m.InConflictIndex = false, false
 		_, err = session.ClearPrefix(a.Tx, session.NamedKey(enginetest.Space, "s", session.RecContested, ""), -1)
-		err = errors.Join(err, a.Tx.Delete(session.LabelKey(enginetest.Space, session.ConflictsHash(), "s")), session.PutHead(a.Tx, enginetest.Space, "s", m))
+		_, uncleared := session.ClearPrefix(a.Tx, session.NamedKey(enginetest.Space, "s", session.RecAsking, ""), -1)
+		err = errors.Join(err, uncleared, a.Tx.Delete(session.LabelKey(enginetest.Space, session.ConflictsHash(), "s")), session.PutHead(a.Tx, enginetest.Space, "s", m))
 		if err != nil {
 			t.Fatal(err)
 		}
