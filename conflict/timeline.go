@@ -255,6 +255,11 @@ func (t Timeline) Last() uint64 {
 	if n := len(t.Runs); n == 1 {
 		return t.Runs[0].To
 	}
+	return t.lastBelow(len(t.Runs))
+}
+
+// lastBelow returns the last slot of a run and all that follows from it. The root has the index behind the last run.
+func (t *Timeline) lastBelow(run int) uint64 {
 	parents := t.parents()
 	root := len(t.Runs)
 	latest := make([]int, root+1) // 1 + index of the reply of highest rank, 0 if none
@@ -263,17 +268,36 @@ func (t Timeline) Last() uint64 {
 			latest[p] = i + 1
 		}
 	}
-	var last uint64
-	for at := latest[root]; at > 0; at = latest[at-1] {
-		last = t.Runs[at-1].To
+	for latest[run] > 0 {
+		run = latest[run] - 1
 	}
-	return last
+	if run == root {
+		return 0
+	}
+	return t.Runs[run].To
 }
 
 // Replies returns the replies to the message at slot (0: the messages at the
 // root) that begin a run, by rank. Where inside is true, slot lies within a
 // run, and the next message of the session in that run is its only reply.
+//
+// It takes the time of sorting all runs. For several slots, use [Timeline.IndexReplies].
 func (t Timeline) Replies(slot uint64) (heads []uint64, inside bool) {
+	return t.IndexReplies().Of(slot)
+}
+
+// ReplyIndex finds the replies to messages. It is valid until its timeline changes.
+type ReplyIndex struct {
+	line    Timeline
+	replies forest
+}
+
+// IndexReplies takes the time of sorting all runs.
+func (t Timeline) IndexReplies() *ReplyIndex { return &ReplyIndex{t, t.replies()} }
+
+// Of is [Timeline.Replies].
+func (x *ReplyIndex) Of(slot uint64) (heads []uint64, inside bool) {
+	t := &x.line
 	i, ok := t.find(slot)
 	switch {
 	case !ok:
@@ -283,7 +307,7 @@ func (t Timeline) Replies(slot uint64) (heads []uint64, inside bool) {
 	case t.Runs[i].To != slot:
 		return nil, true
 	}
-	for _, run := range t.replies().of(i) {
+	for _, run := range x.replies.of(i) {
 		heads = append(heads, t.Runs[run].From)
 	}
 	return heads, false

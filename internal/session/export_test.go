@@ -31,3 +31,5 @@ var (
 )
 
 func (p *ParsedPatch) Plain() []Leaf { return p.plain }
+
+var RunsKey = runsKey

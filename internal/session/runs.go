@@ -31,6 +31,12 @@ func (m *Head) WholeLine(r Reader, space, session string) (conflict.Timeline, er
 	if !m.Older.Apart {
 		return m.Line, nil
 	}
+	older, err := OlderLine(r, space, session)
+	return conflict.Timeline{Runs: slices.Concat(older.Runs, m.Line.Runs), Tip: m.Line.Tip, Waits: slices.Concat(older.Waits, m.Line.Waits)}, err
+}
+
+// OlderLine reads the runs that have left the head. The session must have some.
+func OlderLine(r Reader, space, session string) (conflict.Timeline, error) {
 	key := runsKey(space, session)
 	b, err := r.Get(key)
 	if err != nil {
@@ -44,8 +50,15 @@ func (m *Head) WholeLine(r Reader, space, session string) (conflict.Timeline, er
 	if len(p.Rest) > 0 {
 		older.Waits = p.waits()
 	}
-	whole := conflict.Timeline{Runs: slices.Concat(older.Runs, m.Line.Runs), Tip: m.Line.Tip, Waits: slices.Concat(older.Waits, m.Line.Waits)}
-	return whole, p.End(key)
+	return older, p.End(key)
+}
+
+// LineBelow returns a part of the timeline that has the message at a slot, and all that follows from it. Slot 0 is the root.
+func (m *Head) LineBelow(r Reader, space, session string, slot uint64) (conflict.Timeline, error) {
+	if m.Line.Has(slot) {
+		return m.Line, nil
+	}
+	return m.WholeLine(r, space, session)
 }
 
 func appendWaits(b []byte, waits []conflict.Wait) []byte {

@@ -98,3 +98,19 @@ func TestAppendIsFlatInBranches(t *testing.T) {
 		}
 	}
 }
+
+// A regenerated answer does not read the runs that have left the head, unless more of them leave it.
+func TestRegenerationSparesOlderRuns(t *testing.T) {
+	t.Parallel()
+	r := enginetest.NewReplica(t, "a")
+	r.Do("s", session.OpenSession{})
+	older := string(session.RunsKey(enginetest.Space, "s"))
+	for r.Tx.Values[older] == nil {
+		r.Regenerate("s", 1)
+	}
+	r.Tx.Broken[older] = true
+	r.Regenerate("s", session.MaxHeadRuns/4) // a read of the record would fail the test
+	if !r.Tx.Broken[older] {
+		t.Error("the older runs were written again")
+	}
+}

@@ -95,7 +95,7 @@ func (w *Builder) checkBranch(id string, put *session.Put) error {
 			return err // without an error the parent belongs to the same command
 		}
 	}
-	line, err := w.Head.WholeLine(w.Tx, w.Cmd.Space, w.Cmd.Session)
+	line, err := w.Head.LineBelow(w.Tx, w.Cmd.Space, w.Cmd.Session, parent.Slot)
 	if err != nil {
 		return err
 	}

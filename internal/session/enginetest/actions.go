@@ -31,3 +31,14 @@ func Call(members string) session.Draft {
 func ResultOf(id, name, text string) session.Draft {
 	return session.Draft{Role: session.RoleTool, ToolCallID: id, Name: name, Content: []byte(`"` + text + `"`)}
 }
+
+// Regenerate appends so many turns, each with a question, a first answer and a second one that replaces it.
+func (r *Replica) Regenerate(sessionID string, turns int) {
+	r.TB.Helper()
+	for range turns {
+		first := session.Draft{Role: session.RoleAssistant, Content: []byte(`"first"`)}
+		asked := r.Do(sessionID, session.Append{Messages: []session.Draft{Say("question"), first}})
+		second := session.Draft{Role: session.RoleAssistant, Content: []byte(`"second"`), Parent: new(session.MessageID(&asked.Ops[0]))}
+		r.Do(sessionID, session.Append{Messages: []session.Draft{second}})
+	}
+}

@@ -314,16 +314,20 @@ func (a *applier) addToLine(parent uint64, rank conflict.Rank) error {
 			return err
 		}
 	}
-	if m.Older.Last == parent && parent != 0 { // the only reply to the last message is the last one
-		m.Older.Last = a.slot
-	} else {
-		m.Older.Last = 0
-	}
 	if parent != 0 && parent == m.Tail.Slot && parent+longestStep < m.Removals.Slot { // no run may span what was removed
 		m.Line.Runs, m.Line.Tip = append(m.Line.Runs, conflict.Run{From: a.slot, To: a.slot, Parent: parent, Rank: rank}), rank
-		return nil
+	} else if err := m.Line.Add(a.slot, parent, rank, session.Successor(a.Tx, space, sessionID, m)); err != nil {
+		return err
 	}
-	return m.Line.Add(a.slot, parent, rank, session.Successor(a.Tx, space, sessionID, m))
+	switch {
+	case !m.Older.Apart || parent == 0:
+		m.Older.Last = 0
+	case m.Older.Last == parent: // the only reply to the last message is the last one
+		m.Older.Last = a.slot
+	default:
+		m.Older.Last = m.Line.LastAfterReply(m.Older.Last)
+	}
+	return nil
 }
 
 // putRuns moves runs out of a head that has too many, before that is stored.

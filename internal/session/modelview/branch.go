@@ -17,29 +17,52 @@ import (
 // A reply replaces an earlier reply with the same parent and role if its author had seen that reply, as when an answer is regenerated
 // or a question is edited. Concurrent replies all stay.
 type shownBranches struct {
-	kept []conflict.Segment // by slot; nil: all messages
+	kept   []conflict.Segment // by slot; nil: all messages
+	ending *conflict.Ending   // of which kept was made; nil: of the whole timeline
 }
 
+// has is true for all slots before the ending. Those that lead to the ending are shown, and [views.Reading.SpotOf] refuses the others.
 func (t *shownBranches) has(slot uint64) bool {
-	if t.kept == nil {
+	if t.kept == nil || t.ending != nil && !t.ending.Has(slot) {
 		return true
 	}
 	i, _ := slices.BinarySearchFunc(t.kept, slot, func(s conflict.Segment, at uint64) int { return cmp.Compare(s.To, at) })
 	return i < len(t.kept) && t.kept[i].From <= slot
 }
 
+// loadTree sets v.tree to an ending of the timeline within so many runs if there is one, or else to the whole timeline. It leaves
+// v.tree empty if the view needs no tree. through is 0, or a slot that the tree must have.
+func (v *modelView) loadTree(runs int, through uint64) error {
+	if len(v.Head.Line.Runs) < 2 || through == 0 && v.Head.Order() == session.Chat { // in a chat many people reply to each other
+		return nil
+	}
+	if runs > 0 {
+		ending, err := v.FindEnding(runs)
+		if err != nil {
+			return err
+		}
+		if ending != nil && (through == 0 || ending.Has(through)) {
+			v.tree, v.Ending = ending.Timeline, ending
+			return nil
+		}
+	}
+	err := v.LoadLine()
+	v.tree = v.Head.Line
+	return err
+}
+
 // shownBranches finds the messages to show. through is 0, or the slot of a message to include even if it was replaced.
 func (v *modelView) shownBranches(through uint64) (shownBranches, error) {
-	if len(v.Head.Line.Runs) < 2 || through == 0 && v.Head.Order() == session.Chat { // in a chat many people reply to each other
+	if len(v.tree.Runs) == 0 {
 		return shownBranches{}, nil
 	}
-	if err := v.LoadLine(); err != nil {
-		return shownBranches{}, err
+	onPath := map[uint64]bool{}
+	for _, from := range v.tree.Path(through) {
+		onPath[from] = true
 	}
-	path := v.Head.Line.Path(through)
-	kept, err := v.Head.Line.Pruned(func(fork []conflict.Branch) ([]bool, error) {
+	kept, err := v.tree.Pruned(func(fork []conflict.Branch) ([]bool, error) {
 		out := make([]bool, len(fork))
-		on := slices.IndexFunc(fork, func(b conflict.Branch) bool { return slices.Contains(path, b.From) })
+		on := slices.IndexFunc(fork, func(b conflict.Branch) bool { return onPath[b.From] })
 		if on >= 0 {
 			if goesOn, err := v.followsCopy(fork[on]); goesOn || err != nil {
 				err = cmp.Or(err, v.replaced(fork, out))
@@ -57,7 +80,7 @@ func (v *modelView) shownBranches(through uint64) (shownBranches, error) {
 		return out, nil
 	})
 	slices.SortFunc(kept, func(a, b conflict.Segment) int { return int(int64(a.From) - int64(b.From)) })
-	return shownBranches{kept}, err
+	return shownBranches{kept, v.Ending}, err
 }
 
 // followsCopy reports whether a branch stands where it does only because its parent was removed as a copy. It then continues

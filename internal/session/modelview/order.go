@@ -23,16 +23,13 @@ type lateAnswer struct {
 // The second question is a reply to the first one. If it is answered first, or at the same time, the session
 // lists Q1 Q2 A2 A1. A model is shown Q1 Q2 A1 A2.
 func (v *modelView) orderAnswers() error {
-	if v.Head.Order() == session.Chat || len(v.Head.Line.Runs) < 2 {
+	if v.Head.Order() == session.Chat || len(v.tree.Runs) == 0 {
 		return nil
 	}
-	if err := v.LoadLine(); err != nil {
-		return err
-	}
-	v.Segments = v.Head.Line.Listed()
-	line := slices.DeleteFunc(v.Head.Line.Segments(), func(s conflict.Segment) bool { return !v.line.has(s.From) })
+	v.Segments = v.tree.Listed()
+	line := slices.DeleteFunc(v.tree.Segments(), func(s conflict.Segment) bool { return !v.line.has(s.From) })
 	parents := make(map[uint64]uint64, len(line)) // by the first slot of a segment
-	for _, run := range v.Head.Line.Runs {
+	for _, run := range v.tree.Runs {
 		parents[run.From] = run.Parent
 	}
 	ending := make(map[uint64]int, len(line)) // index of the segment that ends at a slot

@@ -19,7 +19,7 @@ const firstUnsavedSlot uint64 = 1 << 63
 
 // UnsavedPage is [Page] for a conversation that has only the messages of q.Unsaved.
 func UnsavedPage(q session.Query) (session.ModelPage, error) {
-	return viewOfHead(emptyStore{}, "", "", &session.Head{}, q, false)
+	return viewOfHead(emptyStore{}, "", "", &session.Head{}, q, attempt{})
 }
 
 type emptyStore struct{}

@@ -18,11 +18,38 @@ import (
 // Page returns the last turns before q.Before, or of the session, with all system messages. A turn begins with a message that is from
 // neither the model nor a tool. A turn that exceeds q.Tokens keeps its beginning and its last steps.
 func Page(r session.Reader, space, sessionID string, q session.Query) (session.ModelPage, error) {
-	p, err := viewForModel(r, space, sessionID, q, true)
-	if errors.Is(err, errNeedsSource) {
-		return viewForModel(r, space, sessionID, q, false)
+	try := attempt{usePieces: true, runs: likelyRuns(q)}
+	for {
+		p, err := viewForModel(r, space, sessionID, q, try)
+		switch {
+		case errors.Is(err, errNeedsSource) && try.usePieces:
+			try.usePieces = false
+		case errors.Is(err, views.ErrBeyondEnding):
+			try.runs *= 8
+		default:
+			return p, err
+		}
 	}
-	return p, err
+}
+
+// attempt says which shortcuts a view takes. They do not change the page, but the view fails if they do not suffice.
+type attempt struct {
+	usePieces bool
+	runs      int // it looks at so many runs at the end of the timeline; 0: at all
+}
+
+// likelyRuns returns how many runs hold the page of most queries, even if each answer was regenerated.
+func likelyRuns(q session.Query) int {
+	const spare, tokensOfMessage = 16, 100
+	switch {
+	case q.After != "": // the page has the leading messages too
+		return 0
+	case q.Last > 0 || q.Tokens > 0:
+		return spare + 2*min(cmp.Or(q.Last, q.Tokens/tokensOfMessage), conflict.MaxRuns)
+	case q.Limit > 0:
+		return spare + 2*min(q.Limit, conflict.MaxRuns)
+	}
+	return 0
 }
 
 // Messages returns the messages of [Page] if q.Model is set, and those of [views.Messages] otherwise.
@@ -37,21 +64,21 @@ func Messages(r session.Reader, space, sessionID string, q session.Query) (page 
 // errNeedsSource aborts a view that must shorten texts or files, but has its messages only in cached, encoded form.
 var errNeedsSource = errors.New("the page cannot be made of kept pieces")
 
-func viewForModel(r session.Reader, space, sessionID string, q session.Query, usePieces bool) (session.ModelPage, error) {
+func viewForModel(r session.Reader, space, sessionID string, q session.Query, try attempt) (session.ModelPage, error) {
 	m, err := session.ShownHead(r, space, sessionID)
 	if err != nil {
 		return session.ModelPage{}, err
 	}
-	return viewOfHead(r, space, sessionID, m, q, usePieces)
+	return viewOfHead(r, space, sessionID, m, q, try)
 }
 
-func viewOfHead(r session.Reader, space, sessionID string, m *session.Head, q session.Query, usePieces bool) (_ session.ModelPage, err error) {
+func viewOfHead(r session.Reader, space, sessionID string, m *session.Head, q session.Query, try attempt) (_ session.ModelPage, err error) {
 	v := modelView{q: q, Reading: views.Read(r, space, sessionID, m)}
 	v.Allowance, v.HidesOvertaken = q.Allowance.Begin(), q.For != ""
 	if q.Media != nil {
 		v.media.MediaBudget, v.Filter = q.Media, v.withinBudget
 	}
-	if usePieces {
+	if try.usePieces {
 		views.UsePiecesFor(&v.Reading, formOf(q))
 		v.packer = packerFor(v.Pieces.Table)
 	}
@@ -61,6 +88,9 @@ func viewOfHead(r session.Reader, space, sessionID string, m *session.Head, q se
 		if *slot, err = v.Marked(mark); err != nil {
 			return session.ModelPage{}, err
 		}
+	}
+	if err := v.loadTree(try.runs, through); err != nil {
+		return session.ModelPage{}, err
 	}
 	if v.line, err = v.shownBranches(through); err != nil {
 		return session.ModelPage{}, err
@@ -107,6 +137,7 @@ type modelView struct {
 	files  *modelapi.Shown
 	media  mediaBudget
 	packer *groupPacker
+	tree   conflict.Timeline // see loadTree
 	line   shownBranches
 	system []unit // instructions
 	old    oldInstructions

@@ -64,11 +64,13 @@ func (c *copying) concurrencyOf(slot uint64) (concurrency, error) {
 	if !begins {
 		return concurrency{}, nil
 	}
-	slots, _ := c.Head.Line.Replies(runs[at].Parent)
+	slots, _, err := c.Replies(runs[at].Parent)
+	if err != nil {
+		return concurrency{}, err
+	}
 	slices.SortFunc(slots, c.listed().Compare) // as the import writes them
 	replies := make([]views.Reply, len(slots))
 	for i := range slots {
-		var err error
 		if replies[i], _, err = c.ReplyAt(slots[i]); err != nil {
 			return concurrency{}, err
 		}

@@ -2,6 +2,7 @@ package transfer_test
 
 import (
 	"fmt"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -161,5 +162,26 @@ func TestCopyNamesTheSameLastEditAtEachNode(t *testing.T) {
 		if got := lastEdit(a); got == before || got != lastEdit(b) || !strings.HasPrefix(got, name+"~") {
 			t.Errorf("after a later edit at %s, the copies name %s and %s, and named %s before", name, got, lastEdit(b), before)
 		}
+	}
+}
+
+// Four times the forks take about four times the memory. The test is not parallel, because it counts all allocations.
+func TestExportIsLinearInForks(t *testing.T) {
+	allocated := func(forks int) uint64 {
+		r := enginetest.NewReplica(t, "a")
+		r.Do("s", session.OpenSession{})
+		r.Regenerate("s", forks)
+		var before, after runtime.MemStats
+		runtime.ReadMemStats(&before)
+		part, err := transfer.CopyOf(r.Tx, enginetest.Space, "s", "", 0)
+		tree := r.Messages("s", session.Query{Tree: true})
+		runtime.ReadMemStats(&after)
+		if err != nil || len(part.Messages) != 3*forks || len(tree) != 3*forks {
+			t.Fatalf("the export of %d forks has %d messages and the tree %d: %v", forks, len(part.Messages), len(tree), err)
+		}
+		return after.TotalAlloc - before.TotalAlloc
+	}
+	if short, long := allocated(150), allocated(600); long > 5*short {
+		t.Errorf("an export and the tree allocate %d bytes with 150 forks, and %d with 600", short, long)
 	}
 }

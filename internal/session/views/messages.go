@@ -14,7 +14,7 @@ import (
 const pageRoom = 4096
 
 // Messages returns a page in the order of the session. next is empty on the last page. Otherwise pass it as After, or as Before if
-// Before or Tail was set. The cost depends on the page and the session's branches, not on its history.
+// Before or Tail was set. The cost depends on the page, and unless that is near the end, on the session's branches.
 func Messages(r session.Reader, space, sessionID string, q session.Query) (page []session.Message, next string, err error) {
 	if q.Model {
 		return nil, "", fmt.Errorf("package modelview answers queries for a model: %w", session.ErrInvalid)
@@ -190,10 +190,10 @@ func (rd *Reading) show(at Stop, op *session.Op) (msg session.Message, err error
 
 // Children returns the ids of the direct replies to the message at a slot.
 func (rd *Reading) Children(slot uint64) ([]string, error) {
-	if err := rd.LoadLine(); err != nil {
+	heads, inside, err := rd.Replies(slot)
+	if err != nil {
 		return nil, err
 	}
-	heads, inside := rd.Head.Line.Replies(slot)
 	if inside {
 		next, _, err := session.Successor(rd.Reader, rd.Space, rd.Session, rd.Head)(slot)
 		if err != nil {

@@ -30,6 +30,7 @@ const (
 	PieceModelGroup
 	PieceUnit
 	pieceMapped
+	pieceOlder
 
 	// PieceWithoutFiles is added to a kind if notes stand for all files of the piece.
 	PieceWithoutFiles = 1 << 8

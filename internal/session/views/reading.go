@@ -32,7 +32,11 @@ type Reading struct {
 	Firsts map[string]string // for package modelview: by call id, the first message that used it
 
 	Segments []conflict.Segment // of the line, once SpotOf has needed them or package modelview has reordered them
-	ahead    logAhead
+	// Ending, unless it is nil, is all that Segments has. A read that needs more fails with [ErrBeyondEnding].
+	Ending *conflict.Ending
+
+	replies *conflict.ReplyIndex // see [Reading.Replies]
+	ahead   logAhead
 }
 
 // Read starts a reading of the session that has the head m.
@@ -99,34 +103,64 @@ func (rd *Reading) From(slot uint64, back bool) iter.Seq2[Stop, error] {
 
 func (rd *Reading) turns(slot uint64, back bool) iter.Seq2[Stop, error] {
 	return func(yield func(Stop, error) bool) {
-		if err := rd.LoadLine(); err != nil {
+		if err := rd.walkTurns(slot, back, yield); err != nil {
 			yield(Stop{}, err)
-			return
-		}
-		segments := slices.Clone(rd.Segments)
-		if segments == nil {
-			segments = rd.order()
-		}
-		if back {
-			slices.Reverse(segments)
-		}
-		begun := slot == 0
-		for _, seg := range segments {
-			from, to := seg.From, seg.To
-			if !begun {
-				if slot < from || slot > to {
-					continue
-				}
-				begun = true
-				if from = slot + 1; back {
-					from, to = seg.From, slot-1
-				}
-			}
-			if !rd.segment(conflict.Segment{From: from, To: to, Depth: seg.Depth}, back, yield) {
-				return
-			}
 		}
 	}
+}
+
+func (rd *Reading) walkTurns(slot uint64, back bool, yield func(Stop, error) bool) error {
+	if rd.Ending != nil && !back {
+		return ErrBeyondEnding
+	}
+	if rd.Segments != nil {
+		if rd.walk(rd.Segments, slot, back, yield) && rd.Ending != nil {
+			return ErrBeyondEnding
+		}
+		return nil
+	}
+	if back || slot != 0 {
+		ending, err := rd.FindEnding(walkedRuns)
+		if err != nil {
+			return err
+		}
+		if ending != nil && (slot == 0 || ending.Has(slot)) {
+			if !rd.walk(ending.Segments(), slot, back, yield) || !back {
+				return nil
+			}
+			slot = ending.Runs[0].From
+		}
+	}
+	if err := rd.LoadLine(); err != nil {
+		return err
+	}
+	rd.walk(rd.order(), slot, back, yield)
+	return nil
+}
+
+// walk yields the slots of an order as [Reading.From] does. It returns false if yield has stopped it.
+func (rd *Reading) walk(order []conflict.Segment, slot uint64, back bool, yield func(Stop, error) bool) bool {
+	begun := slot == 0
+	for i, seg := range order {
+		if back {
+			seg = order[len(order)-1-i]
+		}
+		if !begun {
+			if !seg.Has(slot) {
+				continue
+			}
+			begun = true
+			if back {
+				seg.To = slot - 1
+			} else {
+				seg.From = slot + 1
+			}
+		}
+		if !rd.segment(seg, back, yield) {
+			return false
+		}
+	}
+	return true
 }
 
 // order returns the loaded timeline as a tree or as the listing, whichever is being read.
@@ -212,7 +246,22 @@ func (rd *Reading) SpotOf(slot uint64) (Spot, error) {
 		rd.Segments = rd.order()
 	}
 	in := slices.IndexFunc(rd.Segments, func(s conflict.Segment) bool { return s.From <= slot && slot <= s.To })
+	if in < 0 && rd.Ending != nil && !rd.Ending.FollowsFrom(slot) {
+		return Spot{}, ErrBeyondEnding
+	}
 	return Spot{Segment: in, Slot: slot}, nil
+}
+
+// Replies is [conflict.Timeline.Replies] of the whole timeline, which it indexes once.
+func (rd *Reading) Replies(slot uint64) (heads []uint64, inside bool, _ error) {
+	if rd.replies == nil {
+		if err := rd.LoadLine(); err != nil {
+			return nil, false, err
+		}
+		rd.replies = rd.Head.Line.IndexReplies()
+	}
+	heads, inside = rd.replies.Of(slot)
+	return heads, inside, nil
 }
 
 // LastMessage is the id of the usual parent: the last message of the tree, or of a chat. It is empty if
