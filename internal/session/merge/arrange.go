@@ -59,13 +59,19 @@ func (a *applier) opAt(dot vclock.Dot) (session.Op, error) {
 	return op, err
 }
 
-// loadMessages reads all messages of the session, by slot.
-func (a *applier) loadMessages() (list []*placed, _ error) {
+// loadMessages reads the messages of the session by slot. Of a stem it reads only the last one.
+func (a *applier) loadMessages(stem *session.Stem) (list []*placed, _ error) {
 	space, id, m := a.Op.Space, a.Op.Session, a.Head
 	if err := m.LoadLine(a.Tx, space, id); err != nil {
 		return nil, err
 	}
+	inStem := conflict.PositionsIn(stem.Segments)
 	for _, run := range m.Line.Runs {
+		if run.From <= stem.Last() && stem.Last() <= run.To {
+			run.From = stem.Last()
+		} else if inStem.Index(run.From) >= 0 {
+			continue
+		}
 		for slot := run.From; slot <= run.To; slot++ {
 			e, err := session.LogEntryAt(a.Tx, space, id, slot)
 			if err == nil && e.Message {
@@ -129,15 +135,16 @@ func (a *applier) meetsTrunk(parent uint64, known bool) (bool, error) {
 
 // rearrange builds the tree again, after the op has got its entry in the log.
 func (a *applier) rearrange() error {
-	list, err := a.loadMessages()
+	list, err := a.loadMessages(&session.Stem{})
 	if err != nil {
 		return err
 	}
-	return a.arrange(list)
+	return a.arrange(&session.Stem{}, list)
 }
 
-// arrange builds the tree of the messages, and stores what has changed.
-func (a *applier) arrange(list []*placed) error {
+// arrange builds the tree of the messages, and stores what has changed. If the stem has messages, its last one begins the
+// trunk here, and keeps its place.
+func (a *applier) arrange(stem *session.Stem, list []*placed) error {
 	byID := make(map[string]*placed, len(list))
 	for _, p := range list {
 		byID[p.id] = p
@@ -167,16 +174,41 @@ func (a *applier) arrange(list []*placed) error {
 			callers[p], caller.results = caller.slot, append(caller.results, session.CallResult{Index: x.CallIndex, Slot: p.slot})
 		}
 	}
+	unread := max(len(stem.IDs)-1, 0)
 	for _, p := range list {
-		if err := a.storePlace(p, callers[p]); err != nil {
+		e := p.entry
+		if p.slot != stem.Last() {
+			e = p.entryInPlace(unread, callers[p])
+		}
+		if err := a.storePlace(p, e); err != nil {
 			return fmt.Errorf("place message %s: %w", p.id, err)
 		}
 	}
-	a.listLater(a.sortAll)
+	a.listLater(func() error { return a.sortBehind(stem.Segments) })
 	m := a.Head
-	if m.Line, m.Messages, m.Tail = lineOf(list), uint64(len(list)), (session.Tail{}); len(list) > 0 {
-		m.Tail = session.Tail{Slot: list[len(list)-1].slot, ID: list[len(list)-1].id}
+	m.Line, m.Messages = lineOf(list, stem.Runs(m.Line)), uint64(unread+len(list))
+	return a.findTail(list)
+}
+
+// findTail sets the head's tail and the tip of its timeline, after the runs were built from list.
+func (a *applier) findTail(list []*placed) error {
+	m := a.Head
+	if len(list) == 0 {
+		m.Tail = session.Tail{}
+		return nil
 	}
+	tail := list[len(list)-1]
+	if slot := m.Line.Runs[len(m.Line.Runs)-1].To; slot != tail.slot { // it lies in the stem
+		e, _, err := a.entryAt(slot)
+		if err != nil {
+			return err
+		}
+		tail = &placed{slot: slot, entry: e}
+		if err := a.loadPuts(tail); err != nil {
+			return err
+		}
+	}
+	m.Tail, m.Line.Tip = session.Tail{Slot: tail.slot, ID: tail.id}, tail.rank()
 	return nil
 }
 
@@ -244,12 +276,20 @@ func interleave(first, second []*placed) (merged []*placed) {
 	return append(merged, waiting...)
 }
 
-func (a *applier) storePlace(p *placed, caller uint64) error {
+// entryInPlace returns the log entry of an arranged message. unread messages of the trunk precede the loaded ones.
+func (p *placed) entryInPlace(unread int, caller uint64) session.LogEntry {
 	e := p.entry
-	e.Shown, e.Root, e.Under, e.Place, e.Caller = p.puts[0].Dot, p.moved, "", uint64(p.place), caller
+	e.Shown, e.Root, e.Under, e.Place, e.Caller = p.puts[0].Dot, p.moved, "", 0, caller
+	if p.place != 0 {
+		e.Place = uint64(unread + p.place)
+	}
 	if p.moved && p.parent != nil {
 		e.Under = p.parent.id
 	}
+	return e
+}
+
+func (a *applier) storePlace(p *placed, e session.LogEntry) error {
 	if e.Called = e.Called || len(p.results) > 0; e.Called {
 		stored, err := session.ResultsAt(a.Tx, a.Op.Space, a.Op.Session, p.slot)
 		if err == nil && !slices.Equal(stored, p.results) {
@@ -273,14 +313,24 @@ func (a *applier) storePlace(p *placed, caller uint64) error {
 // longestStep is the largest distance between two messages of a run that spans a removal. A reader visits each slot of a run.
 const longestStep = 16
 
-func lineOf(list []*placed) (line conflict.Timeline) {
-	for i, p := range list {
-		if i > 0 && p.parent == list[i-1] && p.parent.replies == 1 && line.Tip.Compare(p.rank()) < 0 && p.slot-p.parent.slot <= longestStep {
-			line.Runs[len(line.Runs)-1].To = p.slot
-		} else {
-			line.Runs = append(line.Runs, conflict.Run{From: p.slot, To: p.slot, Parent: cmp.Or(p.parent, &placed{}).slot, Rank: p.rank()})
+// lineOf returns the runs of the messages, among those of the stem. Both lists are by slot. The tip is left to [applier.findTail].
+func lineOf(list []*placed, stem []conflict.Run) conflict.Timeline {
+	var runs []conflict.Run
+	for _, p := range list {
+		for len(stem) > 0 && stem[0].From <= p.slot {
+			runs, stem = append(runs, stem[0]), stem[1:]
 		}
-		line.Tip = p.rank()
+		var end uint64
+		if len(runs) > 0 {
+			end = runs[len(runs)-1].To
+		}
+		switch up := p.parent; {
+		case end == p.slot: // it ends the stem
+		case up != nil && up.slot == end && up.replies == 1 && up.rank().Compare(p.rank()) < 0 && p.slot-end <= longestStep:
+			runs[len(runs)-1].To = p.slot
+		default:
+			runs = append(runs, conflict.Run{From: p.slot, To: p.slot, Parent: cmp.Or(up, &placed{}).slot, Rank: p.rank()})
+		}
 	}
-	return line
+	return conflict.Timeline{Runs: append(runs, stem...)}
 }

@@ -77,7 +77,7 @@ func (a *applier) removeFromTree(x *session.Remove, note *session.Scrub) error {
 		return err
 	}
 	m := a.Head
-	list, err := a.loadMessages()
+	stem, list, err := a.loadAffected(x)
 	if err != nil {
 		return err
 	}
@@ -90,7 +90,7 @@ func (a *applier) removeFromTree(x *session.Remove, note *session.Scrub) error {
 	if len(x.Order) > 0 {
 		m.Removals.Orders = append(without(m.Removals.Orders, a.Op.Deps.Covers), a.Op.Dot)
 	}
-	return a.arrange(list)
+	return a.arrange(&stem, list)
 }
 
 // includeExpired widens a note to what a concurrent reuse after an expiry has hidden first: that is still on the disk.
