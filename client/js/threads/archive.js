@@ -44,6 +44,9 @@ export const before = ({ ns, parent, merged = [], over = [] }) => [parent, ...me
 /** @type {(a: Entry, b: Entry) => number} */
 export const latestFirst = (a, b) => (a.id < b.id ? 1 : -1);
 
+/** @param {string[]} ids */
+export const highest = (ids) => ids.reduce((a, b) => (a < b ? b : a), "");
+
 /** The entries that are known of a thread. */
 export class Archive {
   /** @type {Map<string, Entry>} by name */
@@ -52,6 +55,7 @@ export class Archive {
   checkpoints = new Map();
   /** @type {Set<string>} places */
   continued = new Set();
+  top = ""; // the highest id of the known checkpoints, and of those before them
   /** @type {Map<string, Map<string, Entry>>} by place and name */
   #tasks = new Map();
   /** @type {Map<string, string>} */
@@ -127,6 +131,7 @@ export class Archive {
     const at = placeOf(entry);
     if (entry.kind === "writes") this.#tasks.set(at, (this.#tasks.get(at) ?? new Map()).set(name, entry));
     if (entry.kind !== "checkpoint") return;
+    this.top = highest([this.top, entry.id, entry.top ?? ""]);
     if (!(this.checkpoints.get(at)?.at > entry.at)) this.checkpoints.set(at, entry);
     for (const one of before(entry)) this.continued.add(one);
   }

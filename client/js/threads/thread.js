@@ -66,6 +66,12 @@ export class Thread {
     return this.#clock = Math.max(Date.now(), known + 1);
   }
 
+  /** The member top of a new checkpoint, or undefined if the history may have a higher id than is known. */
+  top() {
+    const lacksTop = this.live.map((name) => this.archive.entry(name)).some(({ kind, top }) => kind === "checkpoint" && top === undefined);
+    return this.whole || !lacksTop ? this.archive.top : undefined;
+  }
+
   /**
    * The checkpoints that nothing continues or replaces, the latest first.
    * @param {string} ns

@@ -58,6 +58,7 @@ class Archive:
         self.tasks: dict[Place, dict[str, Entry]] = {}
         self.continued: set[Place] = set()
         self.deleted: set[Place] = set()
+        self.top = ""  # the highest id of the known checkpoints, and of those before them
         self.size = 0  # characters, about
         self._payloads: dict[str, str] = {}
         self._pieces: dict[str, dict[int, str]] = {}  # of entries that are not whole yet
@@ -116,6 +117,7 @@ class Archive:
     def index(self, name: str, entry: Entry) -> None:
         if entry["kind"] == "checkpoint":
             place = place_of(entry)
+            self.top = max(self.top, entry["id"], entry.get("top", ""))
             if self.checkpoints.get(place, entry)["at"] <= entry["at"]:
                 self.checkpoints[place] = entry
             if place not in self.deleted:

@@ -83,6 +83,12 @@ class Thread:
         self._clock = max(time.time_ns() // 1_000_000, self._clock + 1, max(known, default=0) + 1)
         return self._clock
 
+    def top(self) -> Entry:
+        """The member ``top`` of a new checkpoint, or nothing if the history may have a higher id than is known."""
+        live = (self.archive.entries[name] for name in self.live)
+        known = self.whole or all("top" in one for one in live if one["kind"] == "checkpoint")
+        return {"top": self.archive.top} if known else {}
+
     def heads(self, ns: str) -> list[Entry]:
         """The checkpoints that nothing continues or replaces, the latest first."""
         archive = self.archive
