@@ -1,7 +1,6 @@
 package main
 
 import (
-	"bytes"
 	"errors"
 	"io/fs"
 	"os"
@@ -11,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/store/storetest"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 )
 
@@ -44,6 +44,9 @@ func TestRestoreOfIncrements(t *testing.T) {
 	e2etest.Attach(t, s.URL, "ann", private)
 	e2etest.Say(t, s.URL, "ann", "user", private)
 	c.Converge("default", c.URLs()...)
+	if storetest.FilesWith(t, s.Dir, private) == nil {
+		t.Fatal("the search does not find the text before the erasure")
+	}
 	ok(t, "backup", "--node", s.URL, full)
 
 	s.Cut(false)
@@ -94,14 +97,7 @@ func TestRestoreOfIncrements(t *testing.T) {
 	}
 	ok(t, "store", "compact", "--node", s.URL)
 	s.Run.End(t)
-	filesBelow(t, s.Dir, func(path string, e fs.DirEntry) error {
-		if !e.Type().IsRegular() {
-			return nil
-		}
-		content, err := os.ReadFile(path)
-		if bytes.Contains(content, []byte(private)) {
-			t.Errorf("%s has erased text", path)
-		}
-		return err
-	})
+	if found := storetest.FilesWith(t, s.Dir, private); found != nil {
+		t.Errorf("%q have erased text", found)
+	}
 }

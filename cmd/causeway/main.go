@@ -112,7 +112,7 @@ func exitCode(ctx context.Context, err error, stderr io.Writer) int {
 		return exitUsage
 	}
 	if _, ok := errors.AsType[*config.FieldError](err); ok || errors.Is(err, origins.ErrWrongNode) || errors.Is(err, inventory.ErrOrdered) || errors.Is(err, store.ErrKey) ||
-		errors.Is(err, credentials.ErrOtherCluster) {
+		errors.Is(err, store.ErrFormat) || errors.Is(err, credentials.ErrOtherCluster) {
 		return exitUsage
 	}
 	return exitFailed

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
@@ -9,6 +8,7 @@ import (
 
 	"github.com/causeway-sync/causeway/client"
 	"github.com/causeway-sync/causeway/edge"
+	"github.com/causeway-sync/causeway/internal/store/storetest"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 )
 
@@ -56,14 +56,10 @@ func TestRestoreWithStoreKey(t *testing.T) {
 	if code, _, errs := cli(t, "", "restore", file, t.TempDir()); code != 1 || !strings.Contains(errs, "--store-key") {
 		t.Errorf("without the key: exit %d, %s", code, errs)
 	}
-	must(nil, filepath.WalkDir(sealed, func(path string, e fs.DirEntry, err error) error {
-		if err != nil || e.IsDir() {
-			return err
-		}
-		text, err := os.ReadFile(path)
-		if strings.Contains(string(text), private) {
-			t.Errorf("%s can be read", path)
-		}
-		return err
-	}))
+	if storetest.FilesWith(t, filepath.Join(plain, "data"), private) == nil {
+		t.Error("the search does not find the text in the store without a key")
+	}
+	if found := storetest.FilesWith(t, sealed, private); found != nil {
+		t.Errorf("%q can be read", found)
+	}
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session/approvals"
 	"github.com/causeway-sync/causeway/internal/store/disk"
+	"github.com/causeway-sync/causeway/internal/store/storetest"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 	"github.com/causeway-sync/causeway/internal/testing/need"
 	"github.com/causeway-sync/causeway/internal/testing/streamtest"
@@ -65,11 +66,11 @@ func TestStory(t *testing.T) {
 	after := c.readDisks(t)
 	all("disks", func(s *story, t *testing.T) {
 		for node, files := range after {
-			if len(filesWith(before[node], s.word)) == 0 || len(filesWith(files, bystander)) == 0 {
+			if len(storetest.Holding(before[node], s.word)) == 0 || len(storetest.Holding(files, bystander)) == 0 {
 				t.Errorf("the search of %s does not find what is stored", node)
 			}
 			for _, text := range slices.Concat([]string{s.word}, s.photosAsSent()) {
-				if paths := filesWith(files, text); len(paths) > 0 {
+				if paths := storetest.Holding(files, text); len(paths) > 0 {
 					t.Errorf("%s has %.40q in %q after the erasure", node, text, paths)
 				}
 			}
@@ -281,19 +282,10 @@ func (s *story) awaitAnswer(t *testing.T, at *clinic, model *clinicModel, text s
 func (c *clinics) readDisks(t *testing.T) map[string]map[string][]byte {
 	disks := map[string]map[string][]byte{}
 	for node, data := range map[string]string{"the core": c.CoreConfig.Data, c.first.Name: c.first.Dir, c.second.Name: c.second.Dir} {
-		disks[node] = e2etest.ReadFiles(t, data)
+		disks[node] = storetest.ReadFiles(t, data)
 		if streams := filepath.Join(data, "streams"); disk.Exists(streams) {
 			maps.Copy(disks[node], streamtest.Contents(t, streams, nil))
 		}
 	}
 	return disks
-}
-
-func filesWith(files map[string][]byte, text string) (paths []string) {
-	for path, content := range files {
-		if bytes.Contains(content, []byte(text)) {
-			paths = append(paths, path)
-		}
-	}
-	return paths
 }

@@ -11,10 +11,16 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/store"
+	"github.com/causeway-sync/causeway/internal/store/storetest"
 )
 
 // messageBytes is the size of the op record of a message of 500 bytes.
 const messageBytes = 680
+
+// message returns a value that begins with a word, and is compressed to a little more than messageBytes.
+func message(word string) string {
+	return strings.Repeat(word, 200/len(word)) + storetest.Noise(messageBytes)
+}
 
 // coreWith returns the options of a core node that has so many times its reserve free.
 func coreWith(reserves float64) func(*store.Options) {
@@ -34,13 +40,13 @@ func converse(t *testing.T, keys string, secrets int) (dir, file string, want, e
 	c, values := openCompacted(t, dir, keys, map[string]string{}, coreWith(10)), map[string]string{}
 	for i := range 1000 {
 		if key := fmt.Sprint("ann-secret", i); i < secrets {
-			values[key], erasure[key] = strings.Repeat("secret..", messageBytes/8), ""
+			values[key], erasure[key] = message("secret.."), ""
 		} else {
-			values[fmt.Sprint("bob-", i)] = strings.Repeat("x", messageBytes)
+			values[fmt.Sprint("bob-", i)] = message("x")
 		}
 	}
-	values["ann-stays"] = strings.Repeat("y", messageBytes)
-	values["cid-hidden"] = strings.Repeat("z", messageBytes)
+	values["ann-stays"] = message("y")
+	values["cid-hidden"] = message("z")
 	c.set(values)
 	c.stop()
 	return dir, filepath.Join(dir, "db", "000001.vlog"), c.want, erasure
@@ -88,9 +94,12 @@ func TestCoreBlanksAFewValues(t *testing.T) {
 		}
 		c.stop()
 		c = openCompacted(t, dir, keys, want, coreWith(10))
+		if storetest.FilesWith(t, dir, "cid-hidden") == nil {
+			t.Fatal("the search does not find Cid before the erasure")
+		}
 		c.set(map[string]string{"cid-hidden": ""}) // the file's new index must still name Cid
 		noError(t, c.Compact(t.Context(), ofOwners{"cid"}, noRest))
-		if found := filesWith(t, dir, "cid-hidden"); found != nil {
+		if found := storetest.FilesWith(t, dir, "cid-hidden"); found != nil {
 			t.Errorf("a second erasure has left %v", found)
 		}
 	}

@@ -11,6 +11,7 @@ import (
 
 	badger "github.com/dgraph-io/badger/v4"
 
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/journal"
 	"github.com/causeway-sync/causeway/internal/store/keyring"
 	"github.com/causeway-sync/causeway/internal/store/kv"
@@ -28,6 +29,7 @@ type codec struct {
 	plain  atomic.Bool   // the store may have values that are not encrypted
 	mixed  atomic.Bool   // see [Store.Converting]
 	buffer []byte        // owned by the commit under way
+	floor  int           // the length of a compressed value that just stays in the value log
 }
 
 // use sets the codec up for data that was written with the keys of the given ids.
@@ -48,8 +50,22 @@ func (c *codec) extra() int {
 // outside is the most that writes of a size add to the value log.
 func (c *codec) outside(size kv.Size) int { return size.Outside + size.Entries*c.extra() }
 
-// seal appends a value in its envelope to b.
+// seal appends a value in its envelope to b. It compresses the value first, if that makes the envelope shorter.
 func (c *codec) seal(b, key, value []byte) []byte {
+	if len(value) <= c.floor+1 || len(value) > compressedMax {
+		return c.wrap(b, key, value)
+	}
+	room := compressRooms.Get().(*[]byte)
+	defer compressRooms.Put(room)
+	*room = compress(*room, value, c.floor)
+	if len(*room)+1 >= len(value) {
+		return c.wrap(b, key, value)
+	}
+	return c.wrap(append(b, compressedMark), markKey(key), *room)
+}
+
+// wrap appends an envelope with the given content to b.
+func (c *codec) wrap(b, key, value []byte) []byte {
 	if c.keys == nil {
 		return kv.AppendSealed(b, key, value)
 	}
@@ -71,6 +87,27 @@ func (c *codec) valueOf(key []byte, item *badger.Item) (value []byte, err error)
 
 // open returns a copy of the value in an envelope.
 func (c *codec) open(key, raw []byte) ([]byte, error) {
+	if len(raw) == 0 || raw[0] != compressedMark {
+		value, err := c.unwrap(key, raw)
+		if err == nil && raw[0] != encryptedVersion {
+			value = slices.Clip(bytes.Clone(value))
+		}
+		return value, err
+	}
+	content, err := c.unwrap(markKey(key), raw[1:])
+	if damage, is := errors.AsType[*session.CorruptError](err); is {
+		return nil, kv.Damaged(key, damage.Err) // a repair needs the key without the mark
+	}
+	value, err := decompress(content)
+	if err != nil {
+		return nil, kv.Damaged(key, err)
+	}
+	return value, nil
+}
+
+// unwrap verifies an envelope, and returns its content or a [*session.CorruptError]. Content that was not encrypted is a
+// part of raw.
+func (c *codec) unwrap(key, raw []byte) ([]byte, error) {
 	switch {
 	case len(raw) > keyring.Overhead && raw[0] == encryptedVersion:
 		value, err := c.keys.Open(make([]byte, 0, len(raw)-1-keyring.Overhead), raw[1:], key)
@@ -81,7 +118,7 @@ func (c *codec) open(key, raw []byte) ([]byte, error) {
 	case len(raw) > 0 && !c.plain.Load():
 		return nil, kv.Damaged(key, errPlain)
 	}
-	return kv.Open(key, bytes.Clone(raw))
+	return kv.Open(key, raw)
 }
 
 // forJournal gives the writes that the journal stores for a commit.

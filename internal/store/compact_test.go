@@ -17,6 +17,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/store/kv"
+	"github.com/causeway-sync/causeway/internal/store/storetest"
 )
 
 // ofOwners selects the keys that begin with one of the names. A key's owner stands before its first dash.
@@ -68,14 +69,14 @@ func (c *compacted) fill(megabytes int) {
 		for i := range 2000 {
 			values[fmt.Sprintf("other-%08d", first+i)] = strings.Repeat("x", 200)
 		}
-		values[fmt.Sprintf("other-%08d", first)] = strings.Repeat("x", 500_000)
+		values[fmt.Sprintf("other-%08d", first)] = storetest.Noise(500_000)
 		c.set(values)
 	}
 }
 
 func (c *compacted) wantSecret(dir string, want bool) {
 	c.t.Helper()
-	if found := filesWith(c.t, dir, "secret"); (found != nil) != want {
+	if found := storetest.FilesWith(c.t, dir, "secret"); (found != nil) != want {
 		c.t.Fatalf("the secret is in %v; want it on the disk: %v", found, want)
 	}
 }
@@ -216,7 +217,7 @@ func TestDamagedValueCostsOneRecord(t *testing.T) {
 			dir, key := t.TempDir(), []byte("ann-beside")
 			c := openCompacted(t, dir, "", map[string]string{})
 			c.confide()
-			c.set(map[string]string{string(key): strings.Repeat("beside", 200)})
+			c.set(map[string]string{string(key): strings.Repeat("beside", 200) + storetest.Noise(1000)})
 			c.fill(12)
 			c.stop()
 			path := filepath.Join(dir, "db", "000001.vlog")
@@ -226,7 +227,7 @@ func TestDamagedValueCostsOneRecord(t *testing.T) {
 			c.erase()
 			file, err := os.OpenFile(path, os.O_WRONLY, 0)
 			noError(t, err)
-			_, err = file.WriteAt([]byte(damage.with), int64(bytes.Index(content, []byte(damage.in))))
+			_, err = file.WriteAt([]byte(damage.with), int64(storetest.Places(content, damage.in)[0]))
 			noError(t, errors.Join(err, file.Close()))
 			noError(t, c.Compact(t.Context(), ofOwners{"ann"}, noRest))
 			c.wantSecret(dir, false)

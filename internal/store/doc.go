@@ -15,6 +15,7 @@
 //     large store's tables are verified later, but before they are relied on.
 //   - A deleted record stays deleted, although Badger's collector can bring it back.
 //   - After [Store.Compact], no file holds the selected records that were deleted or replaced before.
+//   - Values of the value log are compressed before they get their envelope. The journal has them as they are.
 //   - With [Options.Keys], values are encrypted in Badger and in the journal. Keys are not, in Badger.
 //   - After a failed fsync nothing is written any more ([ErrFailed]).
 //

@@ -17,12 +17,13 @@ import (
 // drawn gives n records in the order of their keys, of a byte to 100 KB.
 func drawn(n int) (list []session.Entry) {
 	rng := rand.New(rand.NewPCG(1, 1))
+	noise := storetest.Noise(100_000)
 	for i := range n {
 		size := 1 << rng.IntN(11)
 		if i%100 == 0 {
 			size = 100_000
 		}
-		list = append(list, session.Entry{Key: fmt.Appendf(nil, "k/%08d", i), Value: []byte(strings.Repeat("v", size) + fmt.Sprint(i))})
+		list = append(list, session.Entry{Key: fmt.Appendf(nil, "k/%08d", i), Value: []byte(noise[:size] + fmt.Sprint(i))})
 	}
 	return list
 }

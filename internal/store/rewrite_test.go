@@ -1,15 +1,11 @@
 package store_test
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
-	"io"
-	"io/fs"
 	"maps"
 	"math/rand/v2"
-	"os"
 	"path/filepath"
 	"strings"
 	"sync"
@@ -21,6 +17,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/store/disk"
 	"github.com/causeway-sync/causeway/internal/store/keyring"
+	"github.com/causeway-sync/causeway/internal/store/storetest"
 )
 
 func ringOf(t *testing.T, letters string) *keyring.Ring {
@@ -124,33 +121,6 @@ func (c *compacted) compare() {
 
 func noRest(time.Duration) time.Duration { return 0 }
 
-// filesWith lists the files that hold a text in their first 8 MiB, which is all that these tests write to one.
-func filesWith(t *testing.T, dir, text string) (found []string) {
-	t.Helper()
-	content := make([]byte, 8<<20)
-	noError(t, filepath.WalkDir(dir, func(path string, e fs.DirEntry, err error) error {
-		if err != nil || !e.Type().IsRegular() {
-			return err
-		}
-		file, err := os.Open(path)
-		if errors.Is(err, fs.ErrNotExist) {
-			return nil
-		} else if err != nil {
-			return err
-		}
-		defer file.Close()
-		n, err := file.ReadAt(content, 0)
-		if bytes.Contains(content[:n], []byte(text)) {
-			found = append(found, path)
-		}
-		if err == io.EOF {
-			return nil
-		}
-		return err
-	}))
-	return found
-}
-
 func TestRewriteRemovesDeletedBytes(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -160,11 +130,11 @@ func TestRewriteRemovesDeletedBytes(t *testing.T) {
 		c.set(map[string]string{"small": "secret", "large": strings.Repeat("secret", 300_000), "secret key": "1", "stays": "living"})
 		c.set(map[string]string{"replaced": "secret"})
 		c.set(map[string]string{"small": "", "large": "", "secret key": "", "replaced": "living"})
-		if len(filesWith(t, dir, "secret")) == 0 {
+		if len(storetest.FilesWith(t, dir, "secret")) == 0 {
 			t.Fatal("the search finds nothing before the compaction")
 		}
 		noError(t, c.Rewrite(t.Context(), noRest))
-		if found := filesWith(t, dir, "secret"); found != nil {
+		if found := storetest.FilesWith(t, dir, "secret"); found != nil {
 			t.Fatalf("deleted bytes are in %v", found)
 		}
 		c.compare()
@@ -256,11 +226,14 @@ func TestConversionAndRotation(t *testing.T) {
 			noError(t, errors.Join(c.Rewrite(t.Context(), noRest), c.Converted()))
 		}
 		c.set(map[string]string{fmt.Sprint("small", len(want)): "living", fmt.Sprint("large", len(want)): strings.Repeat("living", 99)})
-		if found := filesWith(t, dir, "living"); convert && found != nil {
+		if found := storetest.FilesWith(t, dir, "living"); convert && found != nil {
 			t.Fatalf("plain values are in %v", found)
 		}
 	}
 	run("", false, false)
+	if storetest.FilesWith(t, dir, "living") == nil {
+		t.Fatal("the search finds nothing before the conversion")
+	}
 	run("a", true, false)
 	refuses("", "b")
 	run("a", true, true)

@@ -138,7 +138,7 @@ func limitsOf(db *badgerdb.DB, extra int) limits {
 // Open opens or makes the store at o.Dir. Badger's goroutines, and one that
 // verifies tables, run until [Store.Close]. It returns [ErrInUse] if another process
 // has the directory, a [*disk.RefusedError] if the operating system is in the way, and
-// a [*disk.DamageError] for a store that is damaged. It returns [ErrKey], and changes nothing, if a key is missing.
+// a [*disk.DamageError] for a store that is damaged. It changes nothing if it returns [ErrKey] or [ErrFormat].
 // It returns the error of [badgerdb.CheckBuild] if the program
 // was built with modules under which data would not be safe.
 func Open(o Options) (*Store, error) {
@@ -185,7 +185,7 @@ func open(o Options) (*Store, error) {
 
 // open goes through the files in the order in which they can be judged.
 func (s *Store) open() error {
-	used, err := checkKeys(s.opt.Dir, s.opt.Keys)
+	used, marked, err := checkKeys(s.opt.Dir, s.opt.Keys)
 	if err != nil {
 		return err
 	}
@@ -205,12 +205,13 @@ func (s *Store) open() error {
 	}
 	s.current.Store(&database{DB: db})
 	s.limits, s.ready = limitsOf(db, s.codec.extra()), func() error { return s.db().Ready() }
+	s.codec.floor = s.limits.threshold - kv.Overhead - 1
 	now := func(*snapshot) *snapshot { return &snapshot{base: s.db().newBase()} }
 	s.show(now)
 	if s.commit, err = s.readCommit(); err != nil {
 		return err
 	}
-	if err := s.noteKey(used); err != nil {
+	if err := s.noteFormatAndKey(used, marked); err != nil {
 		return err
 	}
 	last, err := s.openJournal()

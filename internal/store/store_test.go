@@ -98,7 +98,7 @@ func (r *running) Damage(t testing.TB, key []byte) bool {
 			t.Fatal(err)
 		}
 		if at := bytes.Index(content, append(bytes.Clone(key), 0xff)); at >= 0 {
-			content[at+len(key)+8+5+len(value)/2] ^= 0x10
+			content[at+len(key)+8+5+len(value)/8] ^= 0x10
 			done = true
 		}
 		if err := os.WriteFile(path, content, 0o600); err != nil {

@@ -1,15 +1,14 @@
 """Uses a space with marks in all that is written, and searches nodes for these marks."""
 
 import base64
-import errno
 import os
 import threading
 from collections.abc import Iterator
-from pathlib import Path
 
 from judge.api import BROKEN, Caller, Json, path
 from judge.cluster import Cluster, Node
 from judge.disaster.load import LARGE
+from judge.stored import data_of, readable
 from judge.system import NoVerdictError
 
 BEFORE, AFTER = "before", "after"  # the failover
@@ -86,23 +85,8 @@ def forms(mark: bytes) -> list[bytes]:
     return [mark, *(base64.b64encode(tail[: len(tail) // 3 * 3]) for tail in tails)]
 
 
-def data_of(file: Path) -> bytes:
-    """The content of a file without its holes. A store maps large files that are mostly empty."""
-    parts, end = list[bytes](), 0
-    with file.open("rb", buffering=0) as opened:
-        while True:
-            try:
-                start = opened.seek(end, os.SEEK_DATA)
-            except OSError as error:
-                if error.errno != errno.ENXIO:
-                    raise
-                return b"".join(parts)
-            end = opened.seek(start, os.SEEK_HOLE)
-            parts.append(os.pread(opened.fileno(), end - start, start))
-
-
 def files_of(cluster: Cluster, node: Node) -> Iterator[tuple[str, bytes]]:
     """The log and each entry of the directory of a node that does not run: the name, and name and content together."""
     for entry in [cluster.home / f"{node.name}.log", *node.data.rglob("*")]:
         name = str(entry.relative_to(cluster.home))
-        yield name, name.encode() + (data_of(entry) if entry.is_file() else b"")
+        yield name, name.encode() + (readable(data_of(entry)) if entry.is_file() else b"")

@@ -6,6 +6,7 @@ from collections import Counter
 
 from judge.powercut.disk import Disk
 from judge.powercut.ledger import marker
+from judge.stored import readable
 
 # The beginning of a message that is too large for the tables.
 TEXT = re.compile(marker(r"s\d+").encode() + rb"[0-9a-f]{2000}")
@@ -24,7 +25,8 @@ def moves(disk: Disk, began: int, ended: int) -> list[int]:
         for moment, writes in disk.flushes():
             if moment >= ended:
                 break
-            texts = {text for w in writes for text in TEXT.findall(os.pread(log.fileno(), w.length, w.position))}
+            written = (readable(os.pread(log.fileno(), w.length, w.position)) for w in writes)
+            texts = {text for content in written for text in TEXT.findall(content)}
             if moment < began:
                 old |= texts
             elif again := texts & old:

@@ -1,6 +1,5 @@
 """What must hold after a cut."""
 
-import subprocess
 from collections import Counter
 from collections.abc import Callable
 from dataclasses import dataclass
@@ -8,7 +7,8 @@ from pathlib import Path
 
 from judge.powercut.ledger import Fact, Ledger, digest, fingerprint, marker
 from judge.powercut.nodes import SESSIONS, HarmError, Node, start
-from judge.system import PATIENCE, CommandError, run, until
+from judge.stored import files_with
+from judge.system import PATIENCE, CommandError, NoVerdictError, run, until
 
 
 def hides(node: Node, session: str) -> bool:
@@ -35,9 +35,7 @@ def losses(node: Node, due: list[Fact]) -> str:
 def remains(node: Node, erased: list[str]) -> str:
     if not node.calm():
         return f"does not finish its compaction: {node.compaction()}"
-    # The status of grep is ignored, because the node may delete a file during the search.
-    command, markers = ["grep", "-rlsaF", "-f", "-", "."], "\n".join(map(marker, erased))
-    found = subprocess.run(command, input=markers, cwd=node.data, capture_output=True, text=True).stdout.split()
+    found = files_with(node.data, [marker(session) for session in erased])
     return f"keeps erased text in {found}" if found else ""
 
 
@@ -87,6 +85,9 @@ class Aftermath:
 
         # The next erasure has to work through the files that the cut has torn, and must lose nothing in them.
         erased.append(due[0].session)
+        encrypted = bool(self.ledger.keys(self.moment))
+        if not encrypted and not until(lambda: bool(files_with(self.nodes[0].data, [marker(erased[-1])])), PATIENCE):
+            raise NoVerdictError(f"the search does not find the session {erased[-1]} before its erasure")
         self.nodes[0].write("DELETE", f"{SESSIONS}/{erased[-1]}")
         self.expect_no(lambda node: shown_again(node, erased) or remains(node, erased), PATIENCE)
         self.expect_no(lambda node: losses(node, [fact for fact in due if fact.session not in erased]), lag)

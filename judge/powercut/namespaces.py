@@ -21,7 +21,7 @@ def system_call(name: str, *args: int | bytes) -> None:
 
 
 def check_prerequisites(*binaries: Path) -> None:
-    programs = ["cp", "grep", "ip", "mkfs.ext4", "mount", "setpriv", "umount", *map(str, binaries)]
+    programs = ["cp", "ip", "mkfs.ext4", "mount", "setpriv", "umount", *map(str, binaries)]
     missing = ["root"] if os.geteuid() else []
     missing += [device for device in ("/dev/fuse", "/dev/loop-control") if not os.path.exists(device)]
     missing += [program for program in programs if not shutil.which(program)]

@@ -48,7 +48,7 @@ func (c Config) Keys(ctx context.Context, secrets *secret.Reader, dir string) (k
 			return nil, fmt.Errorf("%w: %w", store.ErrKey, err)
 		}
 	}
-	if err := store.CheckKeys(dir, keys); errors.Is(err, store.ErrKey) { // opening the store explains other errors better
+	if err := store.CheckKeys(dir, keys); errors.Is(err, store.ErrKey) || errors.Is(err, store.ErrFormat) { // opening the store explains other errors better
 		return nil, err
 	}
 	return keys, nil

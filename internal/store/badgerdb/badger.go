@@ -43,7 +43,7 @@ func (db *DB) options() badger.Options {
 		o.MemTableSize = 32 << 20
 		o.NumMemtables = 3
 		o.BaseTableSize = 1 << 20 // and twice as much on each further level
-		o.ValueThreshold = 512    // merges write what is in the tables about eight times
+		o.ValueThreshold = 384    // merges write the tables about eight times; a compressed value is padded to this
 		o.ValueLogFileSize = int64(min(max(db.diskBytes/valueFilesMax, valueFileBytes), 64<<20))
 		return o
 	}

@@ -22,6 +22,7 @@ func TestErasureOnADiskWithoutAFreeByte(t *testing.T) {
 	}
 	p := loneEdge(t, filepath.Join(dir, "till"))
 	texts, kept := confide(t, p.URL(), "ann"), confide(t, p.URL(), "bob")
+	awaitOnDisk(t, p, "", texts, true)
 	talkMuch(t, p.URL(), "long", 500)
 	if err := os.WriteFile(filepath.Join(dir, "other"), make([]byte, 250<<20), 0o600); !errors.Is(err, syscall.ENOSPC) {
 		t.Fatalf("the disk is not full: %v", err)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/node/compaction"
 	"github.com/causeway-sync/causeway/internal/run/config"
+	"github.com/causeway-sync/causeway/internal/store/storetest"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 	"github.com/causeway-sync/causeway/internal/testing/porttest"
 	"github.com/causeway-sync/causeway/internal/testing/seedtest"
@@ -32,7 +33,9 @@ func TestCompactionSurvivesKillsUnderWrites(t *testing.T) {
 	rng := seedtest.Rand(t)
 	for round := 0; kills > 0; round++ {
 		id := "ann-" + strconv.Itoa(round)
-		erased = append(erased, confide(t, edge.URL(), id)...)
+		texts := confide(t, edge.URL(), id)
+		awaitOnDisk(t, edge, storeKey, texts, true)
+		erased = append(erased, texts...)
 		e2etest.Call(t, "DELETE", edge.URL()+e2etest.Sessions+"/"+id, nil, 200, nil)
 		left := map[*e2etest.Process]bool{edge: true, f.Cores[0]: true}
 		for began := time.Now(); len(left) > 0 && time.Since(began) < time.Duration(shortestDeadline); <-time.After(10 * time.Millisecond) {
@@ -74,7 +77,7 @@ func loneEdge(t *testing.T, data string) *e2etest.Process {
 func talkMuch(t *testing.T, node, id string, messages int) {
 	e2etest.Call(t, "POST", node+e2etest.Sessions, map[string]any{"id": id}, 201, nil)
 	for range messages {
-		e2etest.Say(t, node, id, "user", strings.Repeat("word ", 40_000))
+		e2etest.Say(t, node, id, "user", storetest.Noise(200_000))
 	}
 }
 
@@ -84,6 +87,7 @@ func TestStalledBackupHoldsUpNoErasure(t *testing.T) {
 	p := loneEdge(t, t.TempDir())
 	talkMuch(t, p.URL(), "long", 100) // more than the sockets hold
 	texts := confide(t, p.URL(), "ann")
+	awaitOnDisk(t, p, "", texts, true)
 	stream, err := e2etest.Admin(t, p.URL(), p.Config.Data).Backup(t.Context())
 	if err != nil {
 		t.Fatal(err)
@@ -110,6 +114,7 @@ func TestClearedSessionLeavesWithALabel(t *testing.T) {
 	e2etest.Call(t, "PATCH", p.URL()+e2etest.Sessions+"/ann/context", map[string]any{"path-of-ann": nil, "allergy": nil}, 200, nil)
 	p.Kill()
 	p.Start()
+	awaitOnDisk(t, p, "", append(texts, "path-of-ann"), true)
 	e2etest.Call(t, "POST", p.URL()+"/v1/spaces/default/batch", map[string]any{"writes": []any{map[string]any{"type": "clear", "session": "ann"}}}, 200, nil)
 	e2etest.Call(t, "POST", p.URL()+"/v1/spaces/default/erasures", map[string]any{"label": "user=ann"}, 200, nil)
 	awaitOnDisk(t, p, "", append(texts, "path-of-ann"), false)

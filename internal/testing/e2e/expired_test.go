@@ -15,6 +15,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store"
+	"github.com/causeway-sync/causeway/internal/store/storetest"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 )
 
@@ -37,7 +38,7 @@ func TestExpiredContentLeavesTheDisks(t *testing.T) {
 	c.Converge("default", c.URLs()...)
 	onDisk := func(dir string, texts []string) []string {
 		contents := readable(t, dir, "")
-		return slices.DeleteFunc(slices.Clone(texts), func(text string) bool { return holding(contents, text) == nil })
+		return slices.DeleteFunc(slices.Clone(texts), func(text string) bool { return storetest.Holding(contents, text) == nil })
 	}
 	dirs := map[string]string{c.CoreURL: c.CoreConfig.Data, site.URL: site.Dir}
 	for _, dir := range dirs {

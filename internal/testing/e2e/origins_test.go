@@ -1,13 +1,9 @@
 package e2e
 
 import (
-	"bytes"
 	"encoding/json"
 	"fmt"
-	"io/fs"
 	"net/http"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -18,6 +14,7 @@ import (
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/edge"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/store/storetest"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 	"github.com/causeway-sync/causeway/internal/testing/releases"
 	"github.com/causeway-sync/causeway/protocol"
@@ -29,25 +26,6 @@ func originOf(t *testing.T, node string) string {
 	var st struct{ Origin string }
 	e2etest.Call(t, "GET", node+"/v1/status", nil, http.StatusOK, &st)
 	return st.Origin
-}
-
-// filesWith lists the files below dir that contain a text. A small store has all its commits in its journal, uncompressed.
-func filesWith(t *testing.T, dir, text string) (names []string) {
-	t.Helper()
-	err := filepath.WalkDir(dir, func(name string, e fs.DirEntry, err error) error {
-		if err != nil || !e.Type().IsRegular() {
-			return err
-		}
-		b, err := os.ReadFile(name)
-		if bytes.Contains(b, []byte(text)) {
-			names = append(names, name)
-		}
-		return err
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	return names
 }
 
 // A start that writes nothing costs nothing: no other node stores its origin, and no feed or stream grows.
@@ -87,11 +65,11 @@ func TestStartWithoutWrites(t *testing.T) {
 	other.Run.End(t)
 	c.Core.End(t)
 	for dir, idle := range map[string][]string{c.CoreConfig.Data: ofEdge, till.Dir: ofCore, other.Dir: append(ofEdge, ofCore...)} {
-		if len(filesWith(t, dir, wrote)) == 0 {
+		if len(storetest.FilesWith(t, dir, wrote)) == 0 {
 			t.Fatalf("the search does not find the origin that wrote in %s", dir)
 		}
 		for _, origin := range idle {
-			if found := filesWith(t, dir, origin); len(found) > 0 {
+			if found := storetest.FilesWith(t, dir, origin); len(found) > 0 {
 				t.Errorf("%s has written nothing, and is in %v", origin, found)
 			}
 		}

@@ -13,6 +13,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/node/compaction"
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/store/storetest"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 	"github.com/causeway-sync/causeway/internal/testing/porttest"
 	"github.com/causeway-sync/causeway/internal/testing/releases"
@@ -130,12 +131,12 @@ func awaitOnDisk(t *testing.T, p *e2etest.Process, key string, texts []string, w
 	t.Helper()
 	for end := time.Now().Add(2 * e2etest.Timeout); ; <-time.After(time.Second) {
 		contents := readable(t, p.Config.Data, key)
-		wrong := slices.IndexFunc(texts, func(text string) bool { return (holding(contents, text) != nil) != want })
+		wrong := slices.IndexFunc(texts, func(text string) bool { return (storetest.Holding(contents, text) != nil) != want })
 		if wrong < 0 {
 			return
 		}
 		if time.Now().After(end) {
-			t.Fatalf("%s has %s in %q; want it on the disk: %v", p.Config.Node, texts[wrong], holding(contents, texts[wrong]), want)
+			t.Fatalf("%s has %s in %q; want it on the disk: %v", p.Config.Node, texts[wrong], storetest.Holding(contents, texts[wrong]), want)
 		}
 	}
 }

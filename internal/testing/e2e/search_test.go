@@ -14,14 +14,14 @@ import (
 	"github.com/causeway-sync/causeway/internal/search"
 	"github.com/causeway-sync/causeway/internal/store/disk"
 	"github.com/causeway-sync/causeway/internal/store/keyring"
-	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/store/storetest"
 	"github.com/causeway-sync/causeway/internal/testing/streamtest"
 )
 
 // readable returns what somebody who has a node's disk can read there, by path. key is the node's key, or "".
 func readable(t *testing.T, data, key string) map[string][]byte {
 	t.Helper()
-	contents := e2etest.ReadFiles(t, data)
+	contents := storetest.ReadFiles(t, data)
 	var ring *keyring.Ring
 	if key != "" {
 		var err error
@@ -67,6 +67,9 @@ func decryptAll(contents map[string][]byte, key string) error {
 			counter, text := append(sealed[saltBytes:sealedHead:sealedHead], 0, 0, 0, 2), sealed[sealedHead:]
 			cipher.NewCTR(block, counter).XORKeyStream(text, text) // GCM without its tag
 			contents[path] = append(contents[path], text...)
+			if bytes.HasSuffix(content[:at], []byte{3, 2}) { // the marks of a compressed and encrypted value
+				contents[path] = append(contents[path], storetest.Decompress(text)...)
+			}
 		}
 	}
 	return nil
@@ -89,14 +92,4 @@ func saltsIn(contents map[string][]byte) map[[saltBytes]byte]bool {
 		}
 	}
 	return salts
-}
-
-// holding lists the files that hold a text.
-func holding(contents map[string][]byte, text string) (paths []string) {
-	for path, content := range contents {
-		if bytes.Contains(content, []byte(text)) {
-			paths = append(paths, path)
-		}
-	}
-	return paths
 }

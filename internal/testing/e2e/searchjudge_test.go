@@ -14,6 +14,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/search"
 	"github.com/causeway-sync/causeway/internal/store/backup"
+	"github.com/causeway-sync/causeway/internal/store/storetest"
 	"github.com/causeway-sync/causeway/internal/testing/datatest"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 	"github.com/causeway-sync/causeway/internal/testing/need"
@@ -199,7 +200,7 @@ func checkBackupLacks(t *testing.T, p *e2etest.Process, folded string) {
 	if _, err := backup.Read(file, values); err != nil {
 		t.Fatal(err)
 	}
-	if said, records := holding(values, strings.ToUpper(folded)), holding(values, folded); said == nil || records != nil {
+	if said, records := storetest.Holding(values, strings.ToUpper(folded)), storetest.Holding(values, folded); said == nil || records != nil {
 		t.Errorf("the backup has the message in %q, and its folded form in %q", said, records)
 	}
 }

@@ -1,7 +1,10 @@
 package releases
 
 import (
+	"bytes"
+	"context"
 	"errors"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -10,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/store/storetest"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 )
 
@@ -160,4 +164,26 @@ func (f *fleet) eraseStolenEdge(edge *e2etest.Process) {
 	e2etest.Await(t, "the core to list the order as delivered", func() bool {
 		return strings.Contains(f.administer("cluster", "nodes"), "erase delivered")
 	})
+}
+
+// The last release cannot read compressed values. It must not take them for damage, and repair or remove anything.
+//
+//test:norace runs the shipped program
+func TestLastReleaseRefusesTodaysStore(t *testing.T) {
+	t.Parallel()
+	old, edge := Numbered("0.7.0").Binary(t), NewEdge(t, "till")
+	open(t, edge.Start(today(t)).URL+e2etest.Sessions, "ann", "ann")
+	e2etest.Say(t, edge.URL, "ann", "user", strings.Repeat("again ", 100))
+	edge.Stop()
+	before := storetest.ReadFiles(t, edge.Data)
+	ctx, cancel := context.WithTimeout(t.Context(), e2etest.Timeout)
+	defer cancel()
+	said, err := exec.CommandContext(ctx, old, "edge", "--name", "till", "--data", edge.Data, "--core", "",
+		"--api", "127.0.0.1:0", "--clock.chrony", "off").CombinedOutput()
+	if err == nil || !bytes.Contains(said, []byte(`"needs-causeway-0.8.0". Nothing was changed`)) {
+		t.Errorf("the last release ends with %v, and says %s", err, said)
+	}
+	if !maps.EqualFunc(before, storetest.ReadFiles(t, edge.Data), bytes.Equal) {
+		t.Error("the last release has changed the store")
+	}
 }

@@ -1,13 +1,14 @@
 package e2etest
 
 import (
-	"bytes"
 	"os"
 	"path/filepath"
 	"testing"
+
+	"github.com/causeway-sync/causeway/internal/store/storetest"
 )
 
-// Damage changes a bit where a text first stands in the value log of a closed store.
+// Damage changes a bit of the first value that has a text, in the value log of a closed store.
 func Damage(t *testing.T, dir, text string) {
 	t.Helper()
 	files, _ := filepath.Glob(filepath.Join(dir, "db", "*.vlog")) // the pattern is sound
@@ -16,8 +17,8 @@ func Damage(t *testing.T, dir, text string) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if at := bytes.Index(data, []byte(text)); at >= 0 {
-			data[at] ^= 1
+		if places := storetest.Places(data, text); places != nil {
+			data[places[0]] ^= 1
 			if err := os.WriteFile(file, data, 0o600); err != nil {
 				t.Fatal(err)
 			}

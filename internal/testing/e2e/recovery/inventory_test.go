@@ -1,7 +1,6 @@
 package recovery
 
 import (
-	"bytes"
 	"fmt"
 	"io"
 	"io/fs"
@@ -16,6 +15,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/store/backup"
 	"github.com/causeway-sync/causeway/internal/store/inventory"
+	"github.com/causeway-sync/causeway/internal/store/storetest"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 	"github.com/causeway-sync/causeway/protocol"
 )
@@ -145,8 +145,8 @@ func TestVerifyMendsARecord(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if at := bytes.LastIndex(content, []byte(text)); at >= 0 {
-			flip(t, path, int64(at), 1)
+		if places := storetest.Places(content, text); places != nil {
+			flip(t, path, int64(places[len(places)-1]), 1)
 		}
 	})
 	c.StartSite(s)
