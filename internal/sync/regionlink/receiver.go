@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/progress"
 	"github.com/causeway-sync/causeway/internal/sync/streams"
 	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/protocol"
@@ -28,8 +27,8 @@ type receiver struct {
 
 	untold  queue[protocol.Feed] // feeds whose heads are to be sent
 	again   []protocol.Feed
-	offered map[string]bool  // spaces that the sender has sent although its region no longer holds them
-	out     progress.Tracker // counts heads
+	offered map[string]bool   // spaces that the sender has sent although its region no longer holds them
+	out     protocol.Progress // counts heads
 	due     bool
 
 	got      uint64    // the last message of the sender

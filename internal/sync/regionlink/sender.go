@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/progress"
 	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
@@ -36,8 +35,8 @@ type sender struct {
 	lacks  map[protocol.Feed]*lack
 
 	lines  map[string]*line
-	unsent queue[string]    // spaces
-	out    progress.Tracker // counts bytes
+	unsent queue[string]     // spaces
+	out    protocol.Progress // counts bytes
 	due    bool
 }
 
