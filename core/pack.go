@@ -13,7 +13,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/cluster/bus"
 	"github.com/causeway-sync/causeway/internal/sync/streams"
 	"github.com/causeway-sync/causeway/internal/sync/uplink"
-	"github.com/causeway-sync/causeway/internal/sync/wiremsg"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -54,7 +53,7 @@ func (p *packing) call(do func()) {
 }
 
 func (p *packing) take(_, reply string, data []byte) {
-	frame, err := wiremsg.DecodeUpload(data)
+	frame, err := protocol.DecodeUpload(data)
 	if err != nil {
 		p.core.node.MessageDropped()
 		p.core.log.Warn("frame to be packed dropped", slog.Any("error", err))

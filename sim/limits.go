@@ -7,7 +7,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/sync/ingest"
 	"github.com/causeway-sync/causeway/internal/sync/limits"
 	"github.com/causeway-sync/causeway/internal/sync/streams"
-	"github.com/causeway-sync/causeway/internal/sync/wiremsg"
 	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/sim/plan"
@@ -93,7 +92,7 @@ func (w *world) measureAnswer(a *writes.Answer) {
 // measurePublished counts the limit at which a frame on its way to the core has ended.
 func (w *world) measurePublished(p protocol.Publish, f *protocol.Frame) {
 	w.limits.Full(frameOps, len(f.Entries), protocol.MaxFrameOps)
-	if f.To() < p.Through && len(f.Entries) < p.MaxOps && wiremsg.OpBytes([]*protocol.Frame{f}) > p.MaxBytes/2 {
+	if f.To() < p.Through && len(f.Entries) < p.MaxOps && protocol.OpBytes([]*protocol.Frame{f}) > p.MaxBytes/2 {
 		w.limits.Note(firstFrameBytes, p.MaxBytes == protocol.FirstFrameBytes)
 		w.limits.Note(frameBytesBudget, p.MaxBytes == protocol.FrameBytesBudget)
 	}
@@ -103,7 +102,7 @@ func (w *world) measurePublished(p protocol.Publish, f *protocol.Frame) {
 func (w *world) measureDelivered(asked protocol.ReadMissing, frames []*protocol.Frame) {
 	w.limits.Full(deliverOps, opsIn(frames), protocol.MaxDeliverOps)
 	w.limits.Note(deliverFrames, asked.MaxFrames == 0 && len(frames) >= protocol.MaxDeliverFrames)
-	w.limits.Note(compressAbove, wiremsg.OpBytes(frames) > wiremsg.CompressAbove)
+	w.limits.Note(compressAbove, protocol.OpBytes(frames) > protocol.CompressAbove)
 }
 
 // measureIngested counts a commit of other nodes' ops that has no room for another full frame.

@@ -9,7 +9,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/sync/streams"
 	"github.com/causeway-sync/causeway/internal/sync/uplink"
-	"github.com/causeway-sync/causeway/internal/sync/wiremsg"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -110,7 +109,7 @@ func (n *node) sendToPack(core string, data []byte, then func(seq uint64, err er
 
 // pack has a core node take an encoded frame for a pack.
 func (n *node) pack(data []byte, answer func(seq uint64, err error)) {
-	frame, err := wiremsg.DecodeUpload(data)
+	frame, err := protocol.DecodeUpload(data)
 	if err != nil {
 		n.w.facts["message_dropped"]++
 		answer(0, err)

@@ -5,7 +5,6 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/auth/audit"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
-	"github.com/causeway-sync/causeway/internal/sync/wiremsg"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -24,7 +23,7 @@ func auditCarried(log *audit.Log, edge string, m trust.Message, partitions int) 
 	}
 	// A frame that this node cannot decode gets a line without numbers, because a newer core node may accept the frame.
 	var ops audit.Ops
-	if frame, err := wiremsg.DecodeUpload(m.Data); err == nil {
+	if frame, err := protocol.DecodeUpload(m.Data); err == nil {
 		feed, ops.First, ops.Last = frame.Feed, uint64(frame.From), uint64(frame.To())
 	}
 	if feed.Origin.Node() != edge {

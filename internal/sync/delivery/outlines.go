@@ -9,7 +9,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session/retention"
 	"github.com/causeway-sync/causeway/internal/sync/storeread"
 	"github.com/causeway-sync/causeway/internal/sync/sweep"
-	"github.com/causeway-sync/causeway/internal/sync/wiremsg"
+	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 )
 
@@ -53,6 +53,6 @@ func Outlined(r session.Reader, node string, got Missed, before uint64) (Missed,
 			}
 		}
 	}
-	got.Read.Bytes = wiremsg.OpBytes(got.Frames)
+	got.Read.Bytes = protocol.OpBytes(got.Frames)
 	return got, nil
 }

@@ -11,7 +11,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/sync/feedheads"
 	"github.com/causeway-sync/causeway/internal/sync/limits"
 	"github.com/causeway-sync/causeway/internal/sync/storeread"
-	"github.com/causeway-sync/causeway/internal/sync/wiremsg"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
@@ -112,7 +111,7 @@ func (k *Reads) Missing(r session.Reader, m protocol.ReadMissing) (Missed, error
 // ReadMissing reads what a node lacks. At a damaged record it ends: what was
 // read before it is delivered, and when the record is repaired [feedheads.Changes.Touch] has
 // the machine read on. The driver gives Read to the machine and sends Frames for each Delivery
-// of the output, see [wiremsg.DeliverOf].
+// of the output, see [protocol.DeliverOf].
 func ReadMissing(r session.Reader, m protocol.ReadMissing) (Missed, error) {
 	return readMissing(r, m, new(replica.Arrivals))
 }
@@ -127,7 +126,7 @@ func readMissing(r session.Reader, m protocol.ReadMissing, arrivals *replica.Arr
 	if err != nil {
 		got.Damage, more = fmt.Errorf("read what a node lacks of %s: %w", m.Space, err), false
 	}
-	got.Frames, got.Read.Bytes = frames, wiremsg.OpBytes(frames)
+	got.Frames, got.Read.Bytes = frames, protocol.OpBytes(frames)
 	got.Read.Frames, got.Read.Reached, got.Read.More = len(frames), reached, more
 	return got, nil
 }

@@ -11,7 +11,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/sync/fixture"
 	"github.com/causeway-sync/causeway/internal/sync/origins"
 	"github.com/causeway-sync/causeway/internal/sync/uplink"
-	"github.com/causeway-sync/causeway/internal/sync/wiremsg"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -159,10 +158,10 @@ func TestDeliverOf(t *testing.T) {
 	f := protocol.Feed{Space: fixture.Space, Origin: "edge-1~a"}
 	to := protocol.Delivery{Node: "edge-2", Attachment: 4, N: 9}
 	for bytes, want := range map[int]protocol.Compression{
-		wiremsg.CompressAbove: protocol.Plain, wiremsg.CompressAbove + 1: protocol.Zstd,
+		protocol.CompressAbove: protocol.Plain, protocol.CompressAbove + 1: protocol.Zstd,
 	} {
 		frame := protocol.NewFrame(f, protocol.Head{}, [][]byte{make([]byte, bytes)})
-		got := wiremsg.DeliverOf(to, []*protocol.Frame{&frame})
+		got := protocol.DeliverOf(to, []*protocol.Frame{&frame})
 		if got.Attachment != 4 || got.N != 9 || got.Compression != want ||
 			!reflect.DeepEqual(got.Frames, []protocol.Frame{frame}) {
 			t.Errorf("DeliverOf %d bytes = %d, %d, compression %d, want %d",

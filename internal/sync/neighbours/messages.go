@@ -11,7 +11,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/sync/health"
 	"github.com/causeway-sync/causeway/internal/sync/limits"
 	"github.com/causeway-sync/causeway/internal/sync/storeread"
-	"github.com/causeway-sync/causeway/internal/sync/wiremsg"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
@@ -306,7 +305,7 @@ func (n *Messages) WroteIn(moved []protocol.FeedHead) (spaces []string) {
 
 // AnswerNear encodes frames as the answer to a question.
 func AnswerNear(ask protocol.Attach, frames []*protocol.Frame) ([]byte, error) {
-	return protocol.AppendMessage(nil, wiremsg.DeliverOf(protocol.Delivery{Attachment: ask.Request, N: 1}, frames))
+	return protocol.AppendMessage(nil, protocol.DeliverOf(protocol.Delivery{Attachment: ask.Request, N: 1}, frames))
 }
 
 // Told reads the answer to a question, and gives what of it may be taken, for [ingest.InTx].

@@ -7,7 +7,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/fixture"
 	"github.com/causeway-sync/causeway/internal/sync/origins"
-	"github.com/causeway-sync/causeway/internal/sync/wiremsg"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -73,7 +72,7 @@ func TestGiveWay(t *testing.T) {
 			if err != nil {
 				return err
 			}
-			kept, err := wiremsg.DecodeUpload(e.Value)
+			kept, err := protocol.DecodeUpload(e.Value)
 			if err != nil || kept.From != next {
 				t.Fatalf("evidence from op %d, %v, want %d", kept.From, err, next)
 			}

@@ -8,7 +8,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/merge"
 	"github.com/causeway-sync/causeway/internal/sync/storeread"
-	"github.com/causeway-sync/causeway/internal/sync/wiremsg"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -33,7 +32,7 @@ func EmptyEvidence(tx session.Tx) error {
 }
 
 func emptyFrame(tx session.Tx, stored session.Entry) error {
-	frame, err := wiremsg.DecodeUpload(stored.Value)
+	frame, err := protocol.DecodeUpload(stored.Value)
 	if err != nil {
 		return tx.Delete(stored.Key)
 	}

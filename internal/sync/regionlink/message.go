@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"fmt"
 
-	"github.com/causeway-sync/causeway/internal/sync/wiremsg"
 	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/protocol"
 )
@@ -56,7 +55,7 @@ func (m *message) encode() ([]byte, error) {
 	if err != nil || len(m.frames) == 0 {
 		return line, err
 	}
-	frames, err := protocol.AppendMessage(nil, wiremsg.DeliverOf(protocol.Delivery{Attachment: m.Ops.Link, N: m.Ops.N}, m.frames))
+	frames, err := protocol.AppendMessage(nil, protocol.DeliverOf(protocol.Delivery{Attachment: m.Ops.Link, N: m.Ops.N}, m.frames))
 	return append(append(line, '\n'), frames...), err
 }
 

@@ -18,7 +18,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/sync/purge"
 	"github.com/causeway-sync/causeway/internal/sync/repair"
 	"github.com/causeway-sync/causeway/internal/sync/sweep"
-	"github.com/causeway-sync/causeway/internal/sync/wiremsg"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
@@ -76,7 +75,7 @@ func copyOf(p *fixture.Peer, before uint64) *fixture.Peer {
 			got, err = delivery.Outlined(r, "core-1", got, before)
 		}
 		if err == nil {
-			data, err = protocol.AppendMessage(nil, wiremsg.DeliverOf(protocol.Delivery{Attachment: 1, N: 1}, got.Frames))
+			data, err = protocol.AppendMessage(nil, protocol.DeliverOf(protocol.Delivery{Attachment: 1, N: 1}, got.Frames))
 		}
 		return err
 	})

@@ -7,7 +7,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/limits"
 	"github.com/causeway-sync/causeway/internal/sync/storeread"
-	"github.com/causeway-sync/causeway/internal/sync/wiremsg"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
@@ -80,7 +79,7 @@ func standsIn(encoded []byte) bool {
 // itself, or the rest of the fold that it is in. An answer that fails it is dropped;
 // another node may give a better one.
 func CheckAnswer(ask protocol.OpAsk, answer []byte) (*protocol.Frame, error) {
-	frame, err := wiremsg.DecodeUpload(answer)
+	frame, err := protocol.DecodeUpload(answer)
 	if err == nil && frame.Folded > 0 && frame.From < ask.Seq && ask.Seq <= frame.To() { // the rest of the fold
 		frame.Folded -= uint64(ask.Seq - frame.From)
 		frame.From, frame.Prev = ask.Seq, protocol.Chain{}
@@ -133,7 +132,7 @@ func endFoldAtHead(r session.Reader, rest *protocol.Frame, answer []byte) error 
 	if err != nil || head.Seq < rest.From || head.Seq >= rest.To() {
 		return err
 	}
-	whole, err := wiremsg.DecodeUpload(answer)
+	whole, err := protocol.DecodeUpload(answer)
 	if err != nil {
 		return err
 	}

@@ -22,7 +22,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/sync/repair"
 	"github.com/causeway-sync/causeway/internal/sync/storeread"
 	"github.com/causeway-sync/causeway/internal/sync/sweep"
-	"github.com/causeway-sync/causeway/internal/sync/wiremsg"
 	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
@@ -43,7 +42,7 @@ func nextDelivery(p *fixture.Peer, from *fixture.Peer, before uint64) (frames []
 		if err := errors.Join(err, got.Damage); err != nil || len(got.Frames) == 0 {
 			return err
 		}
-		data, err := protocol.AppendMessage(nil, wiremsg.DeliverOf(protocol.Delivery{Attachment: 1, N: 1}, got.Frames))
+		data, err := protocol.AppendMessage(nil, protocol.DeliverOf(protocol.Delivery{Attachment: 1, N: 1}, got.Frames))
 		if err != nil {
 			return err
 		}

@@ -11,7 +11,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/origins"
 	"github.com/causeway-sync/causeway/internal/sync/storeread"
-	"github.com/causeway-sync/causeway/internal/sync/wiremsg"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 )
@@ -321,12 +320,12 @@ func DecodeFrame(subject string, data []byte, partitions int) (*protocol.Frame, 
 	if err != nil {
 		return nil, err
 	}
-	frame, err := wiremsg.DecodeUpload(data)
+	frame, err := protocol.DecodeUpload(data)
 	if err != nil {
 		return nil, err
 	}
 	if frame.Feed != feed {
-		return nil, wiremsg.ForeignFrameError(frame)
+		return nil, protocol.ForeignFrameError(frame)
 	}
 	return frame, nil
 }
@@ -334,7 +333,7 @@ func DecodeFrame(subject string, data []byte, partitions int) (*protocol.Frame, 
 // DecodeFrames is [DecodeFrame] for a message that may be a [protocol.Pack].
 func DecodeFrames(subject string, data []byte, partitions int) ([]*protocol.Frame, error) {
 	if overrules(subject) {
-		frame, err := wiremsg.DecodeUpload(data)
+		frame, err := protocol.DecodeUpload(data)
 		if err != nil {
 			return nil, err
 		}
@@ -358,7 +357,7 @@ func DecodeFrames(subject string, data []byte, partitions int) ([]*protocol.Fram
 	frames := make([]*protocol.Frame, len(pack.Frames))
 	for i := range pack.Frames {
 		if frames[i] = &pack.Frames[i]; protocol.PackedSubject(protocol.Partition(frames[i].Space, partitions)) != subject {
-			return nil, wiremsg.ForeignFrameError(frames[i])
+			return nil, protocol.ForeignFrameError(frames[i])
 		}
 	}
 	return frames, nil

@@ -15,7 +15,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/sync/fixture"
 	"github.com/causeway-sync/causeway/internal/sync/origins"
 	"github.com/causeway-sync/causeway/internal/sync/repair"
-	"github.com/causeway-sync/causeway/internal/sync/wiremsg"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
@@ -411,7 +410,7 @@ func TestGiveUpOfAnOpThatWaits(t *testing.T) {
 	edge.say("s", "b")
 	answer := edge.answer(protocol.OpAsk{Feed: edge.feed(), Seq: 1})
 	again.MustUpdate(func(tx session.Tx) error {
-		f, err := wiremsg.DecodeUpload(answer)
+		f, err := protocol.DecodeUpload(answer)
 		if err == nil {
 			_, err = again.Rep.Ingest(tx, replica.Now{}, f)
 		}
@@ -491,7 +490,7 @@ func TestSeekerTakesOnlyTheLostOp(t *testing.T) {
 	double.talk("s", "forged", "b")
 	edge.lose(edge.feed(), 2)
 	edge.seek(double)
-	own, err := wiremsg.DecodeUpload(edge.answer(protocol.OpAsk{Feed: edge.feed(), Seq: 2}))
+	own, err := protocol.DecodeUpload(edge.answer(protocol.OpAsk{Feed: edge.feed(), Seq: 2}))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -6,7 +6,6 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/storeread"
-	"github.com/causeway-sync/causeway/internal/sync/wiremsg"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 )
@@ -82,9 +81,9 @@ func SubjectHead(a protocol.AskSubject, streamSeq uint64, data []byte) (protocol
 	if streamSeq == 0 {
 		return got, nil
 	}
-	frame, err := wiremsg.DecodeUpload(data)
+	frame, err := protocol.DecodeUpload(data)
 	if err == nil && frame.Feed != a.Feed {
-		err = wiremsg.ForeignFrameError(frame)
+		err = protocol.ForeignFrameError(frame)
 	}
 	if err != nil {
 		return got, fmt.Errorf("last message of %s of %s: %w", a.Origin, a.Space, err)

@@ -7,7 +7,6 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/fixture"
-	"github.com/causeway-sync/causeway/internal/sync/wiremsg"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
@@ -47,7 +46,7 @@ func TestReadPublication(t *testing.T) {
 		var ends []vclock.Seq
 		next := c.from
 		for i, data := range pub.Data {
-			frame, err := wiremsg.DecodeUpload(data)
+			frame, err := protocol.DecodeUpload(data)
 			if err != nil || frame.From != next || frame.Head() != pub.Frames[i].Head() {
 				t.Fatalf("%s: frame %d is %+v, %v, want one from %d", name, i, frame, err, next)
 			}

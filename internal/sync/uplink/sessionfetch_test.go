@@ -15,7 +15,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/sync/fixture"
 	"github.com/causeway-sync/causeway/internal/sync/guests"
 	"github.com/causeway-sync/causeway/internal/sync/origins"
-	"github.com/causeway-sync/causeway/internal/sync/wiremsg"
 	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
@@ -133,7 +132,7 @@ func (e *newcomer) shows(want ...string) {
 // deliver brings the first ops of the core into the store.
 func (e *newcomer) deliver(ops int) {
 	e.T.Helper()
-	f, err := wiremsg.DecodeUpload(e.core.Upload(1, ops))
+	f, err := protocol.DecodeUpload(e.core.Upload(1, ops))
 	if err != nil {
 		e.T.Fatal(err)
 	}
@@ -297,7 +296,7 @@ func TestOpsUponAnotherCopy(t *testing.T) {
 	e.Open(fixture.Space, "s")
 	twin.WallTime++
 	twin.Open(fixture.Space, "s")
-	f, err := wiremsg.DecodeUpload(twin.Upload(1, 1))
+	f, err := protocol.DecodeUpload(twin.Upload(1, 1))
 	if err != nil {
 		t.Fatal(err)
 	}
