@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/causeway-sync/causeway/internal/sync/limits"
+	"github.com/causeway-sync/causeway/protocol/limits"
 	"github.com/causeway-sync/causeway/vclock"
 )
 

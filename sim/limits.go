@@ -5,10 +5,10 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/sync/ingest"
-	"github.com/causeway-sync/causeway/internal/sync/limits"
 	"github.com/causeway-sync/causeway/internal/sync/streams"
 	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/protocol/limits"
 	"github.com/causeway-sync/causeway/sim/plan"
 )
 

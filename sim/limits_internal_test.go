@@ -30,7 +30,7 @@ func TestLimitsAreDocumented(t *testing.T) {
 		t.Fatalf("found no limits of sync: %v", err)
 	}
 	for _, file := range append(files, "../protocol/limits.go") {
-		if file == "../internal/sync/limits/limits.go" { // the names of limits, not their values
+		if file == "../protocol/limits/limits.go" { // the names of limits, not their values
 			continue
 		}
 		for _, name := range countedConstants(t, file) {

@@ -10,8 +10,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/feedheads"
 	"github.com/causeway-sync/causeway/internal/sync/fixture"
-	"github.com/causeway-sync/causeway/internal/sync/limits"
 	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/protocol/limits"
 )
 
 func readPart(t *testing.T, view func(func(session.Reader) error) error, k *Reads, ask protocol.Attach, ready bool) (in protocol.AttachAsked) {

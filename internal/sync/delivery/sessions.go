@@ -5,9 +5,9 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/ahead"
-	"github.com/causeway-sync/causeway/internal/sync/limits"
 	"github.com/causeway-sync/causeway/internal/sync/repair"
 	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/protocol/limits"
 )
 
 // AnswerSession is [ahead.SessionOps] or [repair.ContentsOf] for a question and an answer as they are on the wire.

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/sync/limits"
 	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/protocol/limits"
 	"github.com/causeway-sync/causeway/vclock"
 )
 

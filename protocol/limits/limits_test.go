@@ -3,7 +3,7 @@ package limits_test
 import (
 	"testing"
 
-	"github.com/causeway-sync/causeway/internal/sync/limits"
+	"github.com/causeway-sync/causeway/protocol/limits"
 )
 
 func TestNilSetHasTheConstants(t *testing.T) {
