@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/causeway-sync/causeway/internal/format/erasureindex"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/merge"
 	"github.com/causeway-sync/causeway/protocol"
@@ -187,10 +186,10 @@ func (a *appender) fold(f *protocol.Frame) (Ingested, error) {
 // take stores one op and applies it, and whatever waited for it, if it can. If the op has to wait, came is noted;
 // see [WaitsSince].
 func (a *appender) take(e protocol.Entry, op session.Op, came uint64, done *Ingested) error {
-	if x, erases := op.Body.(session.Erase); erases && !x.More && erasureindex.Lists(&op) {
+	if x, erases := op.Body.(session.Erase); erases && !x.More && session.IsListedErasure(&op) {
 		done.Erasures++
 	}
-	if err := erasureindex.Note(a.tx, &op); err != nil {
+	if err := session.NoteErasure(a.tx, &op); err != nil {
 		return err
 	}
 	applied, err := a.apply(op)

@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/clocksync"
-	"github.com/causeway-sync/causeway/internal/format/erasureindex"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/merge"
 	"github.com/causeway-sync/causeway/protocol"
@@ -366,7 +365,7 @@ func (r *Replica) again(tx session.Tx, c *cutting) error {
 		if err != nil {
 			return fmt.Errorf("encode op %v again as %v: %w", op.Dot, moved.Dot, err)
 		}
-		if err := erasureindex.Note(a.tx, &moved); err != nil {
+		if err := session.NoteErasure(a.tx, &moved); err != nil {
 			return err
 		}
 		if err := a.store(protocol.Entry{Bytes: b, Hash: protocol.HashOp(b), Hollow: session.IsHollow(&op)}, 0); err != nil {

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"math"
 
-	"github.com/causeway-sync/causeway/internal/format/erasureindex"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/merge"
 	"github.com/causeway-sync/causeway/protocol"
@@ -365,7 +364,7 @@ func restore(tx session.Tx, f protocol.Feed, dot vclock.Dot, chain protocol.Chai
 	if err != nil {
 		return err
 	}
-	if err := erasureindex.Note(tx, &op); err != nil {
+	if err := session.NoteErasure(tx, &op); err != nil {
 		return err
 	}
 	rec := session.Record{Chain: chain, Hollow: e.Hollow, Bytes: e.Bytes}

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/clocksync"
-	"github.com/causeway-sync/causeway/internal/format/erasureindex"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/author"
 	"github.com/causeway-sync/causeway/internal/session/build"
@@ -303,7 +302,7 @@ func (a *appender) append(op session.Op) error {
 	if len(b) > session.MaxOpBytes {
 		return &session.LimitError{Err: session.ErrTooBig, What: "op", Got: len(b), Max: session.MaxOpBytes}
 	}
-	if err := erasureindex.Note(a.tx, &op); err != nil {
+	if err := session.NoteErasure(a.tx, &op); err != nil {
 		return err
 	}
 	done, err := a.apply(op)

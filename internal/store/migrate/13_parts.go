@@ -1,17 +1,16 @@
 package migrate
 
-import (
-	"github.com/causeway-sync/causeway/internal/format/erasureindex"
-	"github.com/causeway-sync/causeway/internal/session"
-)
+import "github.com/causeway-sync/causeway/internal/session"
 
 const partsNumber = 13
 
-// PartsIndexed reports whether [erasureindex.Parts] has those too that earlier releases stored.
+// PartsIndexed reports whether [session.ErasureParts] has those too that earlier releases stored.
 func PartsIndexed(r session.Reader) (bool, error) {
 	done, err := list{{number: partsNumber}}.finished(r)
 	return len(done) > 0, err
 }
 
 // indexParts reads all ops, and lists those that requests to erase by label have caused.
-func indexParts(h Host) error { return opIndex{erasureindex.IsPart, erasureindex.NotePart}.build(h) }
+func indexParts(h Host) error {
+	return opIndex{session.IsErasurePart, session.NoteErasurePart}.build(h)
+}

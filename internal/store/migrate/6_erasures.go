@@ -1,9 +1,6 @@
 package migrate
 
-import (
-	"github.com/causeway-sync/causeway/internal/format/erasureindex"
-	"github.com/causeway-sync/causeway/internal/session"
-)
+import "github.com/causeway-sync/causeway/internal/session"
 
 const erasuresNumber = 6
 
@@ -14,4 +11,6 @@ func ErasuresIndexed(r session.Reader) (bool, error) {
 }
 
 // indexErasures reads all ops, and puts the erasures among them into their index.
-func indexErasures(h Host) error { return opIndex{erasureindex.Lists, erasureindex.Note}.build(h) }
+func indexErasures(h Host) error {
+	return opIndex{session.IsListedErasure, session.NoteErasure}.build(h)
+}

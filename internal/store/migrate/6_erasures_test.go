@@ -4,7 +4,6 @@ import (
 	"errors"
 	"testing"
 
-	"github.com/causeway-sync/causeway/internal/format/erasureindex"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/memstore"
 	"github.com/causeway-sync/causeway/vclock"
@@ -26,7 +25,7 @@ func TestErasuresOfEarlierReleasesAreIndexed(t *testing.T) {
 	})
 	var dots []vclock.Dot
 	err = errors.Join(err, indexErasures(Host{View: mem.View, Update: mem.Update}), mem.View(func(r session.Reader) (err error) {
-		dots, err = erasureindex.Dots(r, "shop")
+		dots, err = session.ErasureDots(r, "shop")
 		return err
 	}))
 	if err != nil || len(dots) != count {

@@ -3,7 +3,6 @@ package erasure
 import (
 	"fmt"
 
-	"github.com/causeway-sync/causeway/internal/format/erasureindex"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/migrate"
 	"github.com/causeway-sync/causeway/vclock"
@@ -35,7 +34,7 @@ func ReadFor(r session.Reader, space string, label session.Digest) (*Log, error)
 			return nil, err
 		}
 	}
-	parts, err := erasureindex.Parts(r, space)
+	parts, err := session.ErasureParts(r, space)
 	if err != nil {
 		return nil, err
 	}

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/causeway-sync/causeway/clocksync"
-	"github.com/causeway-sync/causeway/internal/format/erasureindex"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/purge"
 	"github.com/causeway-sync/causeway/vclock"
@@ -55,7 +54,7 @@ func newLog(r session.Reader, space string) *Log {
 
 // Read reads the erasures of a space.
 func Read(r session.Reader, space string) (*Log, error) {
-	dots, err := erasureindex.Dots(r, space)
+	dots, err := session.ErasureDots(r, space)
 	if err != nil {
 		return nil, err
 	}
@@ -89,7 +88,7 @@ func entryAt(r session.Reader, space string, dot vclock.Dot) (*Entry, error) {
 		return nil, err
 	}
 	op, err := session.DecodeOp(rec.Known())
-	if err != nil || !erasureindex.Lists(&op) {
+	if err != nil || !session.IsListedErasure(&op) {
 		return nil, err
 	}
 	e := &Entry{Dot: dot, At: op.Made(), Actor: op.Actor, Subject: op.Subject, retry: op.Key, chain: short(rec.Chain), waits: rec.Slot == 0}

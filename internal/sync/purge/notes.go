@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/causeway-sync/causeway/internal/format/erasureindex"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/storeread"
 	"github.com/causeway-sync/causeway/protocol"
@@ -18,7 +17,7 @@ import (
 // deletion, and removed after the next compaction, so a crash cannot make a node overlook the bytes.
 type Note struct {
 	// Gone is the session that was erased, or that had removed ops. A note without a space stands for many sessions: see forgottenRemains and
-	// [erasureindex.RemainsKey].
+	// [session.RemainsKey].
 	replica.Gone
 	// Since is when the deletion was asked for, in milliseconds since 1970; 0 if that is not known.
 	Since uint64
@@ -55,7 +54,7 @@ func NoteSpaceRemains(tx session.Tx, space string) error {
 	return noteRemains(tx, spaceRemains(space), 0)
 }
 
-const remainsPrefix = erasureindex.RemainsPrefix
+const remainsPrefix = session.RemainsPrefix
 
 func remainsKey(g replica.Gone) []byte { return []byte(remainsPrefix + g.Space + "\x00" + g.Session) }
 
@@ -73,7 +72,7 @@ func noteRemains(tx session.Tx, g replica.Gone, since uint64) error {
 		return err
 	}
 	was := remainsOf(g, value)
-	return tx.Put(remainsKey(g), erasureindex.RemainsValue(cmp.Or(was.Since, since), was.times+1))
+	return tx.Put(remainsKey(g), session.RemainsValue(cmp.Or(was.Since, since), was.times+1))
 }
 
 // NoteFreedRemains notes that replaced values were freed. Their bytes leave together with those of forgotten sessions.
@@ -211,7 +210,7 @@ func ClearNotes(tx session.Tx, notes []Note) error {
 		case now == n:
 			err = tx.Delete(key)
 		default: // without its time, which was that of the removed bytes
-			err = tx.Put(key, erasureindex.RemainsValue(0, now.times))
+			err = tx.Put(key, session.RemainsValue(0, now.times))
 		}
 		if err != nil {
 			return fmt.Errorf("clear the remains of erasures: %w", err)
@@ -228,7 +227,7 @@ func HasRemains(r session.Reader, space, id string) (bool, error) {
 
 // HasRequestRemains reports whether this node may still have bytes of sessions that were forgotten before a request to erase by label.
 func HasRequestRemains(r session.Reader, space string, request vclock.Dot) (bool, error) {
-	return storeread.HasAny(r, erasureindex.RemainsKey(space, request), DeletionKey(space), remainsKey(spaceRemains(space)))
+	return storeread.HasAny(r, session.RemainsKey(space, request), DeletionKey(space), remainsKey(spaceRemains(space)))
 }
 
 // HasNumberedRemains reports whether a session of a name, from generation 1 to last, has remains or waiting ops. The cost
