@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/causeway-sync/causeway/internal/format/fileindex"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -39,12 +38,12 @@ func PutRecord(tx Tx, space string, dot vclock.Dot, rec Record) error {
 	if err := PutEncoded(tx, OpKey(space, dot.Origin, dot.Seq), rec.append); err != nil {
 		return fmt.Errorf("store op %v: %w", dot, err)
 	}
-	if rec.Slot == 0 || !fileindex.MayName(rec.Bytes) {
+	if rec.Slot == 0 || !MayNameFile(rec.Bytes) {
 		return nil
 	}
 	op, err := DecodeStoredOp(rec.Bytes)
 	if err == nil {
-		err = fileindex.Add(tx, space, op.Session, dot)
+		err = AddFileEntry(tx, space, op.Session, dot)
 	}
 	if err != nil {
 		return fmt.Errorf("index the files of op %v: %w", dot, err)

@@ -10,7 +10,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/format/fileindex"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/files"
@@ -154,11 +153,11 @@ func (k *Keeper) ListBackup(ctx context.Context, to inventory.Backup, r session.
 func (k *Keeper) sessionsToList(ctx context.Context, to inventory.Backup, r session.Reader) (map[files.Session]bool, error) {
 	sessions := map[files.Session]bool{}
 	if since, _ := to.Files(); since.IsZero() && k.prefetch.Indexed() {
-		for e, err := range r.Scan([]byte(fileindex.Entries), nil, false) {
+		for e, err := range r.Scan([]byte(session.FileEntries), nil, false) {
 			if err != nil {
 				return nil, err
 			}
-			space, id, _ := fileindex.Parse(e.Key)
+			space, id, _ := session.ParseFileKey(e.Key)
 			sessions[files.Session{Space: space, ID: id}] = true
 		}
 		return sessions, nil

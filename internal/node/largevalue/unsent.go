@@ -1,7 +1,6 @@
 package largevalue
 
 import (
-	"github.com/causeway-sync/causeway/internal/format/fileindex"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/vclock"
@@ -9,11 +8,11 @@ import (
 
 // OpsWith lists the ops of a session that have a large value in a file for which pick is true.
 func OpsWith(r session.Reader, space, id string, pick func(protocol.File) bool) (list []vclock.Dot, _ error) {
-	for e, err := range r.Scan(fileindex.EntriesOf(space, id), nil, false) {
+	for e, err := range r.Scan(session.FileEntriesOf(space, id), nil, false) {
 		if err != nil {
 			return nil, err
 		}
-		_, _, dot := fileindex.Parse(e.Key)
+		_, _, dot := session.ParseFileKey(e.Key)
 		rec, _, err := session.RecordAt(r, space, dot)
 		if err != nil {
 			return nil, err

@@ -13,7 +13,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/format/fileindex"
 	"github.com/causeway-sync/causeway/internal/format/large"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/node/filekeeper"
@@ -308,7 +307,7 @@ func (w *Writer) noteAttachments(cmd *session.Command, a *writes.Answer) {
 		if edit, edits := op.Body.(session.Edit); edits {
 			content = edit.Content
 		}
-		if !fileindex.MayName(content) {
+		if !session.MayNameFile(content) {
 			continue
 		}
 		for _, id := range modelapi.FilesIn(content) {

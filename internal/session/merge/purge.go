@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/causeway-sync/causeway/internal/format/fileindex"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -84,8 +83,8 @@ func purgeSlot(tx session.Tx, space, sessionID string, m *session.Head, slot uin
 	case err != nil:
 		return 0, err
 	}
-	if fileindex.MayName(rec.Bytes) {
-		if err := tx.Delete(fileindex.Entry(space, sessionID, e.Dot)); err != nil {
+	if session.MayNameFile(rec.Bytes) {
+		if err := tx.Delete(session.FileEntryKey(space, sessionID, e.Dot)); err != nil {
 			return 0, err
 		}
 	}

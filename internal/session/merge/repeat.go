@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/conflict"
-	"github.com/causeway-sync/causeway/internal/format/fileindex"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -241,7 +240,7 @@ func (r *repeatMerge) refill(w session.RetriedWrite) error {
 		}
 	}
 	if len(session.FilesOfOp(&op)) > 0 { // the node may have stopped looking for the file of a value that counts again
-		if err := fileindex.Add(r.Tx, op.Space, op.Session, op.Dot); err != nil {
+		if err := session.AddFileEntry(r.Tx, op.Space, op.Session, op.Dot); err != nil {
 			return err
 		}
 	}

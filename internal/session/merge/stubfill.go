@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/causeway-sync/causeway/internal/format/fileindex"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -179,7 +178,7 @@ func (a *applier) reindexMessage(counted bool) error {
 	if a.Head.HasEdits {
 		edits, err := a.Tx.Get(session.NamedKey(space, sessionID, session.RecEdits, id))
 		if a.at.Edited = edits != nil; a.at.Edited { // an edit may have a large value, which the session shows from now on
-			err = a.Tx.Put(fileindex.Notice(space, sessionID), nil)
+			err = a.Tx.Put(session.FileNoticeKey(space, sessionID), nil)
 		}
 		if err != nil {
 			return err

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/causeway-sync/causeway/internal/format/fileindex"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/vclock"
@@ -176,7 +175,7 @@ func FillIn(tx session.Tx, space string, encoded []byte, now uint64) error {
 	}
 	// An edit of the message may have a large value, which the session shows only from now on.
 	if e, err := session.LogEntryAt(tx, space, op.Session, rec.Slot); err == nil && e.Edited { // a damaged log is rebuilt, with notices
-		if err := tx.Put(fileindex.Notice(space, op.Session), nil); err != nil {
+		if err := tx.Put(session.FileNoticeKey(space, op.Session), nil); err != nil {
 			return err
 		}
 	}

@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/causeway-sync/causeway/conflict"
-	"github.com/causeway-sync/causeway/internal/format/fileindex"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/merge"
 	"github.com/causeway-sync/causeway/vclock"
@@ -267,8 +266,8 @@ func free(tx session.Tx, op session.Op, rec session.Record) error {
 
 // storeHollow stores what is left of an op in the place of its record.
 func storeHollow(tx session.Tx, op session.Op, rec session.Record) (err error) {
-	if rec.Outline != nil || fileindex.MayName(rec.Bytes) {
-		if err := tx.Delete(fileindex.Entry(op.Space, op.Session, op.Dot)); err != nil {
+	if rec.Outline != nil || session.MayNameFile(rec.Bytes) {
+		if err := tx.Delete(session.FileEntryKey(op.Space, op.Session, op.Dot)); err != nil {
 			return err
 		}
 	}

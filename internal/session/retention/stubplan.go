@@ -3,7 +3,6 @@ package retention
 import (
 	"slices"
 
-	"github.com/causeway-sync/causeway/internal/format/fileindex"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/merge"
@@ -127,7 +126,7 @@ func (msg *runMessage) root() bool { return msg.put.Parent == "" }
 func (msg *runMessage) mustStay(r session.Reader, m *session.Head, e session.LogEntry) (bool, error) {
 	op, put := msg.op, &msg.put
 	if e.Edited || session.IsHollow(op) || modelapi.RoleFor(put.Role) == modelapi.System || put.CallOf != "" && e.Caller == 0 ||
-		modelapi.Pinned(put.Metadata) || slices.ContainsFunc([][]byte{put.ToolCalls, put.Metadata, put.More}, fileindex.MayName) {
+		modelapi.Pinned(put.Metadata) || slices.ContainsFunc([][]byte{put.ToolCalls, put.Metadata, put.More}, session.MayNameFile) {
 		return true, nil
 	}
 	if m.PutAgain {

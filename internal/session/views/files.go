@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"errors"
 
-	"github.com/causeway-sync/causeway/internal/format/fileindex"
 	"github.com/causeway-sync/causeway/internal/format/large"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/texts"
@@ -151,9 +150,9 @@ func placeOf(op *session.Op, text int) string {
 
 // FilesUnsent returns the files that those ops of a session name which the core does not hold.
 func FilesUnsent(r session.Reader, space, sessionID string, holds func(string, vclock.Dot) bool) (named map[string]bool, _ error) {
-	for e, err := range r.Scan(fileindex.EntriesOf(space, sessionID), nil, false) {
+	for e, err := range r.Scan(session.FileEntriesOf(space, sessionID), nil, false) {
 		var rec session.Record
-		if _, _, dot := fileindex.Parse(e.Key); err == nil && !holds(space, dot) {
+		if _, _, dot := session.ParseFileKey(e.Key); err == nil && !holds(space, dot) {
 			rec, _, err = session.RecordAt(r, space, dot)
 		}
 		if err != nil {
@@ -168,11 +167,11 @@ func FilesUnsent(r session.Reader, space, sessionID string, holds func(string, v
 
 // dotsWithFiles lists the ops of a session that may name files.
 func dotsWithFiles(r session.Reader, space, sessionID string) (dots []vclock.Dot, _ error) {
-	for e, err := range r.Scan(fileindex.EntriesOf(space, sessionID), nil, false) {
+	for e, err := range r.Scan(session.FileEntriesOf(space, sessionID), nil, false) {
 		if err != nil {
 			return nil, err
 		}
-		_, _, dot := fileindex.Parse(e.Key)
+		_, _, dot := session.ParseFileKey(e.Key)
 		dots = append(dots, dot)
 	}
 	return dots, nil

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/format/fileindex"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/sync/clusterid"
@@ -157,7 +156,7 @@ var fileIDs = regexp.MustCompile(`sha256-[0-9a-f]{64}`)
 // frame writes a frame, and notes the files that its ops name.
 func (w *writer) frame(key string, f *protocol.Frame) error {
 	for _, e := range f.Entries {
-		if !fileindex.MayName(e.Bytes) {
+		if !session.MayNameFile(e.Bytes) {
 			continue
 		}
 		op, err := session.DecodeOp(e.Bytes)

@@ -3,7 +3,6 @@ package migrate
 import (
 	"slices"
 
-	"github.com/causeway-sync/causeway/internal/format/fileindex"
 	"github.com/causeway-sync/causeway/internal/session"
 )
 
@@ -18,7 +17,9 @@ func FilesIndexed(r session.Reader) (bool, error) {
 // indexFiles reads all ops, and puts those that name files into their index.
 func indexFiles(h Host) error {
 	return opIndex{
-		lists: func(op *session.Op) bool { return slices.ContainsFunc(op.JSON(), fileindex.MayName) },
-		note:  func(tx session.Tx, op *session.Op) error { return fileindex.Add(tx, op.Space, op.Session, op.Dot) },
+		lists: func(op *session.Op) bool { return slices.ContainsFunc(op.JSON(), session.MayNameFile) },
+		note: func(tx session.Tx, op *session.Op) error {
+			return session.AddFileEntry(tx, op.Space, op.Session, op.Dot)
+		},
 	}.build(h)
 }

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/causeway-sync/causeway/internal/format/fileindex"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/memstore"
 	"github.com/causeway-sync/causeway/vclock"
@@ -28,11 +27,11 @@ func TestFilesOfEarlierReleasesAreIndexed(t *testing.T) {
 	})
 	var listed []vclock.Seq
 	err = errors.Join(err, indexFiles(Host{View: mem.View, Update: mem.Update}), mem.View(func(r session.Reader) error {
-		for e, err := range r.Scan(fileindex.EntriesOf("shop", "s"), nil, false) {
+		for e, err := range r.Scan(session.FileEntriesOf("shop", "s"), nil, false) {
 			if err != nil {
 				return err
 			}
-			_, _, dot := fileindex.Parse(e.Key)
+			_, _, dot := session.ParseFileKey(e.Key)
 			listed = append(listed, dot.Seq)
 		}
 		return nil

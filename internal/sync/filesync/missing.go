@@ -7,7 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/format/fileindex"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/retention"
 	"github.com/causeway-sync/causeway/internal/sync/storeread"
@@ -169,11 +168,11 @@ func (p *Prefetch) look() bool {
 
 func (p *Prefetch) readNotices(r session.Reader) error {
 	p.noticed, p.unsure = nil, false
-	for e, err := range r.Scan([]byte(fileindex.Notices), nil, false) {
+	for e, err := range r.Scan([]byte(session.FileNotices), nil, false) {
 		if p.unsure = len(p.noticed) == lookBatch; p.unsure || err != nil {
 			return err
 		}
-		space, id, _ := fileindex.Parse(e.Key)
+		space, id, _ := session.ParseFileKey(e.Key)
 		p.noticed = append(p.noticed, sessionKey{space, id})
 	}
 	return nil
@@ -181,11 +180,11 @@ func (p *Prefetch) readNotices(r session.Reader) error {
 
 // walkIndex marks the next sessions of the index as stale. One walk follows each start.
 func (p *Prefetch) walkIndex(r session.Reader) error {
-	for e, err := range r.Scan([]byte(fileindex.Entries), p.cursor, false) {
+	for e, err := range r.Scan([]byte(session.FileEntries), p.cursor, false) {
 		if err != nil {
 			return err
 		}
-		space, id, _ := fileindex.Parse(e.Key)
+		space, id, _ := session.ParseFileKey(e.Key)
 		s := sessionKey{space, id}
 		if len(p.stale.list) >= lookBatch && !p.stale.has[s] {
 			p.cursor = slices.Clone(e.Key)
@@ -279,7 +278,7 @@ func (p *Prefetch) clearIndex() {
 func deleteFromIndex(tx session.Tx, noticed []sessionKey, obsolete map[sessionKey][]vclock.Dot) error {
 	var keys [][]byte
 	for _, s := range slices.SortedFunc(maps.Keys(obsolete), sessionKey.compare) {
-		notice, err := tx.Get(fileindex.Notice(s.space, s.id))
+		notice, err := tx.Get(session.FileNoticeKey(s.space, s.id))
 		if err != nil {
 			return err
 		}
@@ -287,11 +286,11 @@ func deleteFromIndex(tx session.Tx, noticed []sessionKey, obsolete map[sessionKe
 			continue
 		}
 		for _, dot := range obsolete[s] {
-			keys = append(keys, fileindex.Entry(s.space, s.id, dot))
+			keys = append(keys, session.FileEntryKey(s.space, s.id, dot))
 		}
 	}
 	for _, s := range noticed {
-		keys = append(keys, fileindex.Notice(s.space, s.id))
+		keys = append(keys, session.FileNoticeKey(s.space, s.id))
 	}
 	for _, key := range keys {
 		if err := tx.Delete(key); err != nil {

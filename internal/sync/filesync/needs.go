@@ -7,7 +7,6 @@ import (
 	"regexp"
 	"slices"
 
-	"github.com/causeway-sync/causeway/internal/format/fileindex"
 	"github.com/causeway-sync/causeway/internal/format/large"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/rollout"
@@ -25,7 +24,7 @@ type fileNeed struct {
 	old     bool   // the session has been idle for too long to fetch the file ahead
 }
 
-// needSearch finds the files that one session lacks. It reads the ops of the session's entries in package fileindex,
+// needSearch finds the files that one session lacks. It reads the ops of the session's entries in the index of files,
 // and reads more of the session only for a file that is absent.
 type needSearch struct {
 	sessionKey
@@ -45,11 +44,11 @@ type needSearch struct {
 // run goes through the entries of the session. A damaged op does not hide the files of the other ops.
 func (s *needSearch) run() (failed error) {
 	var dots []vclock.Dot
-	for e, err := range s.r.Scan(fileindex.EntriesOf(s.space, s.id), nil, false) {
+	for e, err := range s.r.Scan(session.FileEntriesOf(s.space, s.id), nil, false) {
 		if err != nil {
 			return err
 		}
-		_, _, dot := fileindex.Parse(e.Key)
+		_, _, dot := session.ParseFileKey(e.Key)
 		dots = append(dots, dot)
 	}
 	for _, dot := range dots {

@@ -33,7 +33,7 @@ type PrefetchHost interface {
 	Wake(after time.Duration)
 	View(read func(session.Reader) error) error
 	Update(do func(session.Tx) error, then func(error))
-	// Indexed reports whether the ops that earlier releases stored are in the index of package fileindex.
+	// Indexed reports whether the ops that earlier releases stored are in the index of files.
 	Indexed() bool
 	// Carries reports whether clients can read a space at this node.
 	Carries(space string) bool

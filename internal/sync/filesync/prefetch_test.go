@@ -11,7 +11,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/format/fileindex"
 	"github.com/causeway-sync/causeway/internal/format/large"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/fixture"
@@ -259,8 +258,8 @@ func TestPrefetchGoesAroundLostFiles(t *testing.T) {
 	s.run(prefetchRetry + time.Second)
 	s.want(0, 0, "good late")
 	s.MustUpdate(func(tx session.Tx) error {
-		for e, err := range tx.Scan([]byte(fileindex.Entries), nil, false) {
-			if _, id, _ := fileindex.Parse(e.Key); err != nil || !slices.Contains(s.fetched, id) {
+		for e, err := range tx.Scan([]byte(session.FileEntries), nil, false) {
+			if _, id, _ := session.ParseFileKey(e.Key); err != nil || !slices.Contains(s.fetched, id) {
 				t.Errorf("the index still has %q, %v", e.Key, err)
 			}
 		}
