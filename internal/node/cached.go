@@ -4,7 +4,6 @@ import (
 	"context"
 
 	"github.com/causeway-sync/causeway/internal/format/large"
-	"github.com/causeway-sync/causeway/internal/format/memo"
 	"github.com/causeway-sync/causeway/internal/node/largevalue"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/readcache"
@@ -14,7 +13,7 @@ import (
 type messageReader struct {
 	session.Reader
 	large.Marker
-	memo.Source
+	session.MemoSource
 }
 
 // showMessages is [Node.show] for a read of the messages in a space.

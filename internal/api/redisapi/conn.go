@@ -14,7 +14,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/accounts"
 	"github.com/causeway-sync/causeway/internal/auth/token"
 	"github.com/causeway-sync/causeway/internal/format/large"
-	"github.com/causeway-sync/causeway/internal/format/memo"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
@@ -280,8 +279,8 @@ func (c *conn) beginIn(db int, r session.Reader, w writes.Writing) *txn {
 	s, who := c.server, c.present.Load().who
 	space := s.Spaces[db]
 	now, doubt := s.now()
-	files, _ := r.(large.Expander) // it reads only what the guarded store refers to
-	cache, _ := r.(memo.Source)    // it is asked only after the guard has allowed the head of the session
+	files, _ := r.(large.Expander)     // it reads only what the guarded store refers to
+	cache, _ := r.(session.MemoSource) // it is asked only after the guard has allowed the head of the session
 	if r = service.GuardReader(who, space, r); w != nil {
 		w = service.GuardWriting(who, space, w, now)
 	}

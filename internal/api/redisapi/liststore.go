@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/causeway-sync/causeway/internal/format/memo"
 	"github.com/causeway-sync/causeway/internal/format/redislist"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/views"
@@ -135,8 +134,8 @@ func (l *keyList) chat(items []*item) ([]any, error) {
 	return reply, nil
 }
 
-// Memo implements [memo.Source]. A transaction that writes uses no cache, since it must see its own writes.
-func (t *txn) Memo(scope memo.Scope) memo.Table {
+// Memo implements [session.MemoSource]. A transaction that writes uses no cache, since it must see its own writes.
+func (t *txn) Memo(scope session.MemoScope) session.MemoTable {
 	if t.cache == nil {
 		return nil
 	}

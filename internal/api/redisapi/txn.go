@@ -10,7 +10,6 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/auth/token"
 	"github.com/causeway-sync/causeway/internal/format/large"
-	"github.com/causeway-sync/causeway/internal/format/memo"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/views"
@@ -55,9 +54,9 @@ type txn struct {
 	visits    int    // messages and sessions that were read
 	heldBytes int
 
-	files      large.Expander // reads large values; nil if the store keeps none
-	cache      memo.Source    // nil if the reader has none
-	fetchFirst error          // ends the transaction, which runs again when a file is here
+	files      large.Expander     // reads large values; nil if the store keeps none
+	cache      session.MemoSource // nil if the reader has none
+	fetchFirst error              // ends the transaction, which runs again when a file is here
 
 	who     *token.Claims
 	cursors *cursors

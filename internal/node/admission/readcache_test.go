@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/format/memo"
 	"github.com/causeway-sync/causeway/internal/run/config"
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/readcache"
 )
 
@@ -33,9 +33,9 @@ func TestReadCacheIsEmptyWhileMemoryIsShort(t *testing.T) {
 		empty bool
 	}{{1 << 20, 8 << 20, false}, {50 << 20, 0, true}, {60 << 20, 0, true}, {1 << 20, 8 << 20, true}, {1 << 20, 8 << 20, false}} {
 		err := cache.View(nil, 0, func(v *readcache.View) error {
-			if table := v.Memo(memo.Scope{}); table != nil {
+			if table := v.Memo(session.MemoScope{}); table != nil {
 				table.Begin()
-				table.End(memo.Key{}, "result", 1000)
+				table.End(session.MemoKey{}, "result", 1000)
 			}
 			return nil
 		})

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/conflict"
-	"github.com/causeway-sync/causeway/internal/format/memo"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/views"
@@ -123,7 +122,7 @@ func (s *shownMessages) has(id string) bool {
 
 // inAnswer reports whether the model or a tool wrote the message of an id.
 func (v *modelView) inAnswer(id string) (bool, error) {
-	in, err := views.Piece(&v.Reading, memo.Key{Kind: views.PieceInAnswer, Name: id}, func() (bool, int, error) {
+	in, err := views.Piece(&v.Reading, session.MemoKey{Kind: views.PieceInAnswer, Name: id}, func() (bool, int, error) {
 		at, ok, err := v.Find(id)
 		if err != nil || !ok {
 			return false, 0, err

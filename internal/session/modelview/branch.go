@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/conflict"
-	"github.com/causeway-sync/causeway/internal/format/memo"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/views"
@@ -112,7 +111,7 @@ type sibling struct {
 func (v *modelView) replaced(fork []conflict.Branch, out []bool) error {
 	replies := make([]sibling, len(fork))
 	for i, b := range fork {
-		key := memo.Key{Kind: views.PieceSibling, Slot: b.From, Name: nameOfSlots(b.To, session.BoolNumber(b.Ends))}
+		key := session.MemoKey{Kind: views.PieceSibling, Slot: b.From, Name: nameOfSlots(b.To, session.BoolNumber(b.Ends))}
 		reply, err := views.Piece(&v.Reading, key, func() (sibling, int, error) {
 			s, err := v.sibling(b)
 			return s, (s.Seen.Len() + 2) * (views.BytesOf[vclock.Dot](1) + views.OriginBytes), err

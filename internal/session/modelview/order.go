@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/conflict"
-	"github.com/causeway-sync/causeway/internal/format/memo"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/views"
@@ -100,7 +99,7 @@ func (v *modelView) asks(slot uint64) (asks, message bool, err error) {
 	if err != nil || role != modelapi.User {
 		return false, role != "", err
 	}
-	speaks, err := views.Piece(&v.Reading, memo.Key{Kind: views.PieceAsks, Slot: slot}, func() (bool, int, error) {
+	speaks, err := views.Piece(&v.Reading, session.MemoKey{Kind: views.PieceAsks, Slot: slot}, func() (bool, int, error) {
 		msg, _, err := v.PutAt(slot)
 		return len(msg.Results) == 0 && !msg.IsItem(), 0, err
 	})
@@ -109,7 +108,7 @@ func (v *modelView) asks(slot uint64) (asks, message bool, err error) {
 
 // modelRole returns the role that the message at a slot has for a model, or "" if the slot has no message.
 func (v *modelView) modelRole(slot uint64) (string, error) {
-	role, err := views.Piece(&v.Reading, memo.Key{Kind: views.PieceRole, Slot: slot}, func() (string, int, error) {
+	role, err := views.Piece(&v.Reading, session.MemoKey{Kind: views.PieceRole, Slot: slot}, func() (string, int, error) {
 		e, err := session.LogEntryAt(v.Reader, v.Space, v.Session, slot)
 		if err != nil || !e.Message {
 			return "", 0, err

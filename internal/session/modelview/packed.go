@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/causeway-sync/causeway/internal/format/memo"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/session"
 )
@@ -20,7 +19,7 @@ type groupPacker struct {
 }
 
 // packerFor returns the packer for a read, with the memory of an earlier read. Without a table none is needed.
-func packerFor(table memo.Table) *groupPacker {
+func packerFor(table session.MemoTable) *groupPacker {
 	if table == nil {
 		return nil
 	}

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/causeway-sync/causeway/internal/format/memo"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/views"
@@ -51,7 +50,7 @@ func (v *modelView) readPins(before, after uint64) error {
 
 // pinnedSlots returns the slots of the pinned messages.
 func (v *modelView) pinnedSlots() ([]uint64, error) {
-	slots, err := views.Piece(&v.Reading, memo.Key{Kind: views.PiecePins}, func() (slots []uint64, size int, err error) {
+	slots, err := views.Piece(&v.Reading, session.MemoKey{Kind: views.PiecePins}, func() (slots []uint64, size int, err error) {
 		// An erasure deletes the first entry of the log, and so drops this piece even if the session has no pins.
 		if _, err := v.Reader.Get(session.LogKey(v.Space, v.Session, 1)); err != nil {
 			return nil, 0, err

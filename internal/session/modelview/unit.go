@@ -5,7 +5,6 @@ import (
 	"encoding/binary"
 	"slices"
 
-	"github.com/causeway-sync/causeway/internal/format/memo"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/views"
@@ -97,7 +96,7 @@ func (v *modelView) modelGroupAt(slot uint64) (*modelGroup, error) {
 		_, heads, err := v.GroupOf(views.Stop{Slot: slot})
 		return &modelGroup{heads: heads}, err
 	}
-	return views.PackedPiece(&v.Reading, memo.Key{Kind: v.media.kind(views.PieceModelGroup), Slot: slot}, v.packer, func() (g modelGroup, size int, err error) {
+	return views.PackedPiece(&v.Reading, session.MemoKey{Kind: v.media.kind(views.PieceModelGroup), Slot: slot}, v.packer, func() (g modelGroup, size int, err error) {
 		instruction, list, heads, err := v.readGroup(slot)
 		g.heads = heads
 		for i := range list {
@@ -130,7 +129,7 @@ func (v *modelView) unitOfGroups(slots []uint64) (*unitBody, error) {
 	allowance := v.Allowance
 	v.Allowance = nil
 	defer func() { v.Allowance = allowance }()
-	body, err := views.Piece(&v.Reading, memo.Key{Kind: v.media.kind(views.PieceUnit), Name: nameOfSlots(slots...)}, func() (*unitBody, int, error) {
+	body, err := views.Piece(&v.Reading, session.MemoKey{Kind: v.media.kind(views.PieceUnit), Name: nameOfSlots(slots...)}, func() (*unitBody, int, error) {
 		var all []modelMessage
 		for _, slot := range slices.Backward(slots) {
 			_, list, _, err := v.readGroup(slot)

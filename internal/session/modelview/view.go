@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/causeway-sync/causeway/conflict"
-	"github.com/causeway-sync/causeway/internal/format/memo"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/views"
@@ -334,7 +333,7 @@ func (v *modelView) instructions(before, after uint64) error {
 
 // systemSlots returns the slots that may hold system messages.
 func (v *modelView) systemSlots() ([]uint64, error) {
-	listed, err := views.Piece(&v.Reading, memo.Key{Kind: views.PieceSystemSlots}, func() (slots []uint64, size int, err error) {
+	listed, err := views.Piece(&v.Reading, session.MemoKey{Kind: views.PieceSystemSlots}, func() (slots []uint64, size int, err error) {
 		for e, err := range v.Reader.Scan(session.NamedKey(v.Space, v.Session, session.RecSystem, ""), nil, false) {
 			if err != nil {
 				return nil, 0, fmt.Errorf("scan instructions of session %s: %w", v.Session, err)
@@ -348,7 +347,7 @@ func (v *modelView) systemSlots() ([]uint64, error) {
 
 // ofSystem reports whether a slot holds a system message that heads a group.
 func (v *modelView) ofSystem(slot uint64) (bool, error) {
-	is, err := views.Piece(&v.Reading, memo.Key{Kind: views.PieceOfSystem, Slot: slot}, func() (bool, int, error) {
+	is, err := views.Piece(&v.Reading, session.MemoKey{Kind: views.PieceOfSystem, Slot: slot}, func() (bool, int, error) {
 		e, err := session.LogEntryAt(v.Reader, v.Space, v.Session, slot)
 		if err != nil {
 			return false, 0, err

@@ -4,7 +4,6 @@ import (
 	"errors"
 
 	"github.com/causeway-sync/causeway/conflict"
-	"github.com/causeway-sync/causeway/internal/format/memo"
 	"github.com/causeway-sync/causeway/internal/session"
 )
 
@@ -26,7 +25,7 @@ func (rd *Reading) FindEnding(runs int) (*conflict.Ending, error) {
 	if m.Listing.Cyclic || len(m.Removals.Orders) > 0 || m.HasHoles || m.HasLiveStubs() { // the waits may not tell what authors had seen
 		return nil, nil
 	}
-	older, err := Piece(rd, memo.Key{Kind: pieceOlder}, func() (conflict.Older, int, error) {
+	older, err := Piece(rd, session.MemoKey{Kind: pieceOlder}, func() (conflict.Older, int, error) {
 		line, err := session.OlderLine(rd.Reader, rd.Space, rd.Session)
 		size := BytesOf[conflict.Run](cap(line.Runs)) + BytesOf[uint64](len(line.Runs)) + BytesOf[conflict.Wait](cap(line.Waits))
 		return conflict.IndexOlder(line), size, err

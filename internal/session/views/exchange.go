@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"slices"
 
-	"github.com/causeway-sync/causeway/internal/format/memo"
 	"github.com/causeway-sync/causeway/internal/session"
 )
 
@@ -36,7 +35,7 @@ type Exchange struct {
 
 // repaired reads the group at a slot, and shows it as [session.Query].Repair says. Nobody may change the result.
 func (rd *Reading) repaired(slot uint64) ([]session.Message, error) {
-	list, err := Piece(rd, memo.Key{Kind: pieceRepaired, Slot: slot}, func() ([]session.Message, int, error) {
+	list, err := Piece(rd, session.MemoKey{Kind: pieceRepaired, Slot: slot}, func() ([]session.Message, int, error) {
 		g, _, err := rd.ReadGroupAt(slot)
 		if err != nil {
 			return nil, 0, err

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/conflict"
-	"github.com/causeway-sync/causeway/internal/format/memo"
 	"github.com/causeway-sync/causeway/internal/session"
 )
 
@@ -43,7 +42,7 @@ func (rd *Reading) Groups(slot uint64, back bool) iter.Seq2[Group, error] {
 
 // GroupOf returns the group that a message heads. ok is false if the slot has no message, or one that belongs to another group.
 func (rd *Reading) GroupOf(at Stop) (g Group, ok bool, err error) {
-	kept, err := Piece(rd, memo.Key{Kind: pieceGroup, Slot: at.Slot}, func() (Group, int, error) {
+	kept, err := Piece(rd, session.MemoKey{Kind: pieceGroup, Slot: at.Slot}, func() (Group, int, error) {
 		g, _, err := rd.ReadGroupAt(at.Slot)
 		return g, BytesOf[Stop](len(g.results)) + (1+len(g.results))*(BytesOf[session.LogEntry](1)+OriginBytes), err
 	})

@@ -6,7 +6,6 @@ import (
 
 	"github.com/causeway-sync/causeway/conflict"
 	"github.com/causeway-sync/causeway/internal/format/large"
-	"github.com/causeway-sync/causeway/internal/format/memo"
 	"github.com/causeway-sync/causeway/internal/session"
 )
 
@@ -130,7 +129,7 @@ func (rd *Reading) Message(at Stop, only bool) (msg session.Message, ok bool, er
 		msg, err = rd.ReadMessage(at)
 		return msg, err == nil, err
 	}
-	kept, err := Piece(rd, memo.Key{Kind: pieceMessage, Slot: at.Slot}, func() (session.Message, int, error) {
+	kept, err := Piece(rd, session.MemoKey{Kind: pieceMessage, Slot: at.Slot}, func() (session.Message, int, error) {
 		msg, _, err := rd.Message(Stop{Slot: at.Slot}, false) // reads the entry again, since the piece depends on it
 		size := rd.detach(&msg)
 		return msg, size, err

@@ -7,14 +7,13 @@ import (
 	"iter"
 	"reflect"
 
-	"github.com/causeway-sync/causeway/internal/format/memo"
 	"github.com/causeway-sync/causeway/internal/session"
 )
 
-// A page is put together from pieces, such as one message in the form of an API. If the reader is a [memo.Source], later
+// A page is put together from pieces, such as one message in the form of an API. If the reader is a [session.MemoSource], later
 // reads find these pieces again. The same code computes them with and without such a reader.
 
-// Kinds of pieces, for [memo.Key].
+// Kinds of pieces, for [session.MemoKey].
 const (
 	pieceGroup = iota
 	pieceMessage
@@ -58,8 +57,8 @@ func (b *basis) head(m *session.Head) *session.Head {
 // pieces is what a reading needs to compute pieces and to find them again.
 type pieces struct {
 	basis basis
-	head  *session.Head // see [basis.head]; nil until it is needed
-	Table memo.Table    // nil: pieces are not kept
+	head  *session.Head     // see [basis.head]; nil until it is needed
+	Table session.MemoTable // nil: pieces are not kept
 
 	Computing bool
 	Volatile  bool   // the piece that is being computed depends on more than its records and the basis
@@ -75,8 +74,8 @@ func (rd *Reading) usePieces(form any) {
 		b.epoch = rd.Head.Owner.Epoch
 	}
 	rd.Pieces.basis = b
-	if source, ok := rd.Reader.(memo.Source); ok && !rd.Head.HasHoles { // see [shownVersion]
-		rd.Pieces.Table = source.Memo(memo.Scope{Space: rd.Space, Session: rd.Session, Form: b})
+	if source, ok := rd.Reader.(session.MemoSource); ok && !rd.Head.HasHoles { // see [shownVersion]
+		rd.Pieces.Table = source.Memo(session.MemoScope{Space: rd.Space, Session: rd.Session, Form: b})
 	}
 }
 
@@ -84,7 +83,7 @@ func (rd *Reading) usePieces(form any) {
 // pieces depend on.
 func UsePiecesFor[Form comparable](rd *Reading, form Form) { rd.usePieces(form) }
 
-// keptPiece is a piece as a [memo.Table] has it.
+// keptPiece is a piece as a [session.MemoTable] has it.
 type keptPiece[T any] struct {
 	taken int
 	value T
@@ -92,7 +91,7 @@ type keptPiece[T any] struct {
 
 // Piece returns what compute returns, or what it returned to an earlier read. Nobody may change the result. compute also
 // says how many bytes its result points to.
-func Piece[T any](rd *Reading, key memo.Key, compute func() (T, int, error)) (*T, error) {
+func Piece[T any](rd *Reading, key session.MemoKey, compute func() (T, int, error)) (*T, error) {
 	return PackedPiece(rd, key, nil, compute)
 }
 
@@ -103,7 +102,7 @@ type Packer[T any] interface {
 }
 
 // PackedPiece is [Piece] with a packer, which may be nil.
-func PackedPiece[T any](rd *Reading, key memo.Key, with Packer[T], compute func() (T, int, error)) (*T, error) {
+func PackedPiece[T any](rd *Reading, key session.MemoKey, with Packer[T], compute func() (T, int, error)) (*T, error) {
 	p := &rd.Pieces
 	if p.Table == nil || p.Computing { // what is read counts for the outer piece
 		value, _, err := compute()
@@ -210,7 +209,7 @@ func MapMessages[F comparable, T any](
 		rd.HidesOvertaken = true
 		rd.usePieces(form)
 		for _, id := range ids {
-			result, err := Piece(rd, memo.Key{Kind: pieceMapped, Name: id}, func() (result T, size int, err error) {
+			result, err := Piece(rd, session.MemoKey{Kind: pieceMapped, Name: id}, func() (result T, size int, err error) {
 				msg, err := rd.byID(id)
 				if err == nil {
 					rd.detach(&msg)

@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/causeway-sync/causeway/conflict"
-	"github.com/causeway-sync/causeway/internal/format/memo"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/session"
 )
@@ -228,7 +227,7 @@ func (s Spot) Compare(t Spot) int {
 // SpotOf finds the message at a slot in the order of the session.
 func (rd *Reading) SpotOf(slot uint64) (Spot, error) {
 	if rd.Head.Order() == session.Chat {
-		key, err := Piece(rd, memo.Key{Kind: pieceSpot, Slot: slot}, func() (string, int, error) {
+		key, err := Piece(rd, session.MemoKey{Kind: pieceSpot, Slot: slot}, func() (string, int, error) {
 			e, err := session.LogEntryAt(rd.Reader, rd.Space, rd.Session, slot)
 			if err != nil {
 				return "", 0, err

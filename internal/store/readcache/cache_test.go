@@ -9,7 +9,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/causeway-sync/causeway/internal/format/memo"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/readcache"
 	"github.com/causeway-sync/causeway/vclock"
@@ -37,12 +36,12 @@ func (b bench) write(keys ...string) {
 // offer offers a result of so many bytes, also if its computation has met an error. It returns that error.
 func (b bench) offer(name string, bytes int, compute func(session.Reader) error) error {
 	return b.CachedView(func(v *readcache.View) error {
-		table := v.Memo(memo.Scope{Session: name})
+		table := v.Memo(session.MemoScope{Session: name})
 		if table == nil {
 			return nil
 		}
 		table.Begin()
-		defer table.End(memo.Key{Name: name}, name, bytes)
+		defer table.End(session.MemoKey{Name: name}, name, bytes)
 		return compute(v)
 	})
 }
@@ -55,8 +54,8 @@ func (b bench) want(name string, kept bool) {
 	b.t.Helper()
 	var found any
 	must(b.t, b.CachedView(func(v *readcache.View) error {
-		if table := v.Memo(memo.Scope{Session: name}); table != nil {
-			found, _ = table.Find(memo.Key{Name: name})
+		if table := v.Memo(session.MemoScope{Session: name}); table != nil {
+			found, _ = table.Find(session.MemoKey{Name: name})
 		}
 		return nil
 	}))
@@ -220,11 +219,11 @@ func TestResize(t *testing.T) {
 	b.want("40", false)
 	b.want("49", true)
 	must(t, b.CachedView(func(v *readcache.View) error {
-		begun := v.Memo(memo.Scope{Session: "49"})
+		begun := v.Memo(session.MemoScope{Session: "49"})
 		begun.Begin()
 		b.cache.Resize(0)
-		begun.End(memo.Key{}, "late", 1)
-		if found, _ := begun.Find(memo.Key{Name: "49"}); found != nil || v.Memo(memo.Scope{}) != nil || b.cache.Stats().Bytes != 0 {
+		begun.End(session.MemoKey{}, "late", 1)
+		if found, _ := begun.Find(session.MemoKey{Name: "49"}); found != nil || v.Memo(session.MemoScope{}) != nil || b.cache.Stats().Bytes != 0 {
 			t.Errorf("a cache without room is in use: %+v", b.cache.Stats())
 		}
 		return nil
@@ -240,12 +239,12 @@ func TestSessionsThatTakeTurnsKeepTheirPlace(t *testing.T) {
 	round := func(first int) (hits int) {
 		for i := first; i < first+200; i++ { // twice as many as fit
 			must(t, b.CachedView(func(v *readcache.View) error {
-				if table := v.Memo(memo.Scope{Session: strconv.Itoa(i)}); table != nil {
-					if found, _ := table.Find(memo.Key{}); found != nil {
+				if table := v.Memo(session.MemoScope{Session: strconv.Itoa(i)}); table != nil {
+					if found, _ := table.Find(session.MemoKey{}); found != nil {
 						hits++
 					}
 					table.Begin()
-					table.End(memo.Key{}, i, 10_000)
+					table.End(session.MemoKey{}, i, 10_000)
 				}
 				return nil
 			}))
@@ -267,11 +266,11 @@ func TestWindowMovesWithTheConversation(t *testing.T) {
 	b := newBench(t)
 	for last := uint64(50); last < 1000; last += 2 {
 		must(t, b.CachedView(func(v *readcache.View) error {
-			table := v.Memo(memo.Scope{})
+			table := v.Memo(session.MemoScope{})
 			for slot := last; slot > last-50; slot-- {
-				if _, packed := table.Find(memo.Key{Slot: slot}); packed == nil {
+				if _, packed := table.Find(session.MemoKey{Slot: slot}); packed == nil {
 					table.Begin()
-					table.EndPacked(memo.Key{Slot: slot}, make([]byte, 500))
+					table.EndPacked(session.MemoKey{Slot: slot}, make([]byte, 500))
 				}
 			}
 			return nil

@@ -8,7 +8,6 @@ import (
 	"sync"
 
 	"github.com/causeway-sync/causeway/internal/format/large"
-	"github.com/causeway-sync/causeway/internal/format/memo"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/format/redislist"
 	"github.com/causeway-sync/causeway/internal/session"
@@ -53,7 +52,7 @@ type uncachedReader struct {
 
 type cachedReader struct {
 	uncachedReader
-	memo.Source
+	session.MemoSource
 }
 
 // query is a read of any form.

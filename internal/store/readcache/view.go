@@ -6,7 +6,6 @@ import (
 	"iter"
 	"slices"
 
-	"github.com/causeway-sync/causeway/internal/format/memo"
 	"github.com/causeway-sync/causeway/internal/session"
 )
 
@@ -95,8 +94,8 @@ func (v *View) noteRecord(err error) {
 	}
 }
 
-// Memo implements [memo.Source].
-func (v *View) Memo(scope memo.Scope) memo.Table {
+// Memo implements [session.MemoSource].
+func (v *View) Memo(scope session.MemoScope) session.MemoTable {
 	v.handOver()
 	v.name, v.form, v.number = append(append(append(v.name[:0], scope.Space...), 0), scope.Session...), scope.Form, 0
 	if v.window, v.admitted = v.reader.cache.begin(v.name); !v.admitted {
@@ -108,10 +107,10 @@ func (v *View) Memo(scope memo.Scope) memo.Table {
 	return table{v}
 }
 
-// table implements [memo.Table] for the latest scope of a view.
+// table implements [session.MemoTable] for the latest scope of a view.
 type table struct{ *View }
 
-func (t table) keyOf(key memo.Key) result {
+func (t table) keyOf(key session.MemoKey) result {
 	r := result{form: t.number, kind: uint32(key.Kind), slot: key.Slot}
 	if key.Name != "" {
 		r.slot += maphash.String(t.reader.cache.seed, key.Name)
@@ -119,7 +118,7 @@ func (t table) keyOf(key memo.Key) result {
 	return r
 }
 
-func (t table) Find(key memo.Key) (value any, packed []byte) {
+func (t table) Find(key session.MemoKey) (value any, packed []byte) {
 	if w := t.window; t.number != 0 {
 		w.mu.Lock()
 		defer w.mu.Unlock()
@@ -142,11 +141,11 @@ func (t table) Begin() { t.computing, t.reads = true, t.reads[:0] }
 
 func (t table) Use(key []byte) { t.reads = append(t.reads, t.reader.cache.hash(key)) }
 
-func (t table) End(key memo.Key, value any, bytes int) { t.end(key, value, bytes, nil) }
+func (t table) End(key session.MemoKey, value any, bytes int) { t.end(key, value, bytes, nil) }
 
-func (t table) EndPacked(key memo.Key, packed []byte) { t.end(key, nil, 0, packed) }
+func (t table) EndPacked(key session.MemoKey, packed []byte) { t.end(key, nil, 0, packed) }
 
-func (t table) end(key memo.Key, value any, bytes int, packed []byte) {
+func (t table) end(key session.MemoKey, value any, bytes int, packed []byte) {
 	valid := t.computing && (value != nil || packed != nil)
 	if t.computing = false; !valid {
 		return

@@ -21,7 +21,7 @@ type window struct {
 	shelf
 }
 
-// form is one kind of read; see [memo.Scope].
+// form is one kind of read; see [session.MemoScope].
 type form struct {
 	value        any
 	number       uint32

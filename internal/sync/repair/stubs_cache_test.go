@@ -3,7 +3,6 @@ package repair_test
 import (
 	"testing"
 
-	"github.com/causeway-sync/causeway/internal/format/memo"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/sync/fixture"
@@ -12,14 +11,14 @@ import (
 // coldCache is a reader with a read cache that keeps nothing.
 type coldCache struct{ session.Reader }
 
-func (c coldCache) Memo(memo.Scope) memo.Table { return c }
-func (coldCache) Find(memo.Key) (any, []byte)  { return nil, nil }
-func (coldCache) Begin()                       {}
-func (coldCache) Empty() bool                  { return true }
-func (coldCache) Use([]byte)                   {}
-func (coldCache) Scratch() *any                { return new(any) }
-func (coldCache) End(memo.Key, any, int)       {}
-func (coldCache) EndPacked(memo.Key, []byte)   {}
+func (c coldCache) Memo(session.MemoScope) session.MemoTable { return c }
+func (coldCache) Find(session.MemoKey) (any, []byte)         { return nil, nil }
+func (coldCache) Begin()                                     {}
+func (coldCache) Empty() bool                                { return true }
+func (coldCache) Use([]byte)                                 {}
+func (coldCache) Scratch() *any                              { return new(any) }
+func (coldCache) End(session.MemoKey, any, int)              {}
+func (coldCache) EndPacked(session.MemoKey, []byte)          {}
 
 // A Redis list remembers the ids of its messages, and reads them through the cache after the edge has dropped them.
 func TestCachedReadFindsAMessageInAStub(t *testing.T) {
