@@ -8,10 +8,10 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/auth/token"
-	"github.com/causeway-sync/causeway/internal/format/closing"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/format/redislist"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/said"
 	"github.com/causeway-sync/causeway/protocol/live"
 )
 
@@ -89,7 +89,7 @@ func mayBe(who *token.Claims, name, where string) error {
 }
 
 func maySayDraft(who *token.Claims, d *session.Draft, where string) error {
-	if closing.Is(d.ID) { // readers hide such a message, and believe what it says about an answer
+	if said.IsClosing(d.ID) { // readers hide such a message, and believe what it says about an answer
 		if err := maySay(who, modelapi.Assistant, where+", which has the id of a closing message"); err != nil {
 			return err
 		}

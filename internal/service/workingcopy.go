@@ -13,11 +13,11 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/auth/token"
-	"github.com/causeway-sync/causeway/internal/format/closing"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/excerpt"
+	"github.com/causeway-sync/causeway/internal/session/said"
 	"github.com/causeway-sync/causeway/internal/session/waiting"
 )
 
@@ -284,7 +284,7 @@ func (g *Guard) latestTurns(ctx context.Context, space, id string) (turns [][]qu
 	closed := true
 	for i := range msgs {
 		msg := &msgs[i]
-		closed = closed || closing.Is(msg.ID)
+		closed = closed || said.IsClosing(msg.ID)
 		if msg.Role != modelapi.User || msg.Redacted {
 			continue
 		}

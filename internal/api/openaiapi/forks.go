@@ -7,11 +7,11 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/auth/token"
-	"github.com/causeway-sync/causeway/internal/format/closing"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/format/resent"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/said"
 )
 
 // A resent history that forks from a chain is stored as a new chain, whose first turn has copies. A label leads a deletion
@@ -95,7 +95,7 @@ func (e *Endpoint) redactCopies(c *Call, fork string, originals map[string]bool)
 				ids = append(ids, msgs[i].ID)
 			}
 		}
-		if next == "" || slices.ContainsFunc(msgs, func(m session.Message) bool { return closing.Is(m.ID) }) { // the first turn has ended
+		if next == "" || slices.ContainsFunc(msgs, func(m session.Message) bool { return said.IsClosing(m.ID) }) { // the first turn has ended
 			break
 		}
 		q.After = next

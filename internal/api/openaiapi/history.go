@@ -9,13 +9,13 @@ import (
 	"net/http"
 	"slices"
 
-	"github.com/causeway-sync/causeway/internal/format/closing"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/format/responses"
 	"github.com/causeway-sync/causeway/internal/run/modelserver"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/modelview"
+	"github.com/causeway-sync/causeway/internal/session/said"
 )
 
 // view says what the model of a turn is told: a part of the session, and then further messages.
@@ -170,7 +170,7 @@ type span struct {
 func spansOf(ids []string, parents map[string]string) (spans []span) {
 	for _, id := range slices.Compact(ids) {
 		last, parent, steps := len(spans)-1, parents[id], 1
-		if last >= 0 && spans[last].Last != parent && closing.Is(parent) {
+		if last >= 0 && spans[last].Last != parent && said.IsClosing(parent) {
 			parent, steps = parents[parent], 2
 		}
 		if last >= 0 && spans[last].Last == parent && !session.IsHearsay(id) && !session.IsHearsay(parent) { // a copy may go

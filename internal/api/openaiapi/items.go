@@ -10,11 +10,11 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/causeway-sync/causeway/internal/format/closing"
 	"github.com/causeway-sync/causeway/internal/format/large"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/format/rawjson"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/said"
 )
 
 // readItems checks the items of a request and returns them as messages, whose ids follow from key. raw may be absent.
@@ -194,7 +194,7 @@ func messageOf(d *session.Draft) *session.Message {
 
 // itemsOf shows a message of a session as items. A redacted or closing message has none.
 func itemsOf(id string, msg *session.Message) (items []fields) {
-	if msg.Redacted || closing.Is(msg.ID) {
+	if msg.Redacted || said.IsClosing(msg.ID) {
 		return nil
 	}
 	item := fieldsOf(msg.More)
@@ -228,11 +228,11 @@ func translated(msg *session.Message) (items []fields) {
 	read := modelapi.Read(modelapi.Stored{ID: msg.ID, Role: msg.Role, Name: msg.Name, ToolCallID: cmp.Or(msg.ToolCallID, modelapi.CallOf(msg.More)),
 		Content: msg.Content, ToolCalls: msg.ToolCalls, More: msg.More, Metadata: msg.Metadata, Edited: msg.EditedAt != nil})
 	for _, r := range read.Results {
-		item := fields{"type": encode("function_call_output"), "call_id": encode(r.ID), "output": said(modelapi.User, r.Parts)["content"]}
+		item := fields{"type": encode("function_call_output"), "call_id": encode(r.ID), "output": spokenItem(modelapi.User, r.Parts)["content"]}
 		item.orElse("output", `""`)
 		items = append(items, item)
 	}
-	if item := said(read.Role, read.Parts); item != nil {
+	if item := spokenItem(read.Role, read.Parts); item != nil {
 		completeMessage(item)
 		items = append(items, item)
 	}
@@ -243,8 +243,8 @@ func translated(msg *session.Message) (items []fields) {
 	return items
 }
 
-// said returns the texts and files among parts as a message of Responses, or nil if there are none.
-func said(role string, parts []modelapi.Part) fields {
+// spokenItem returns the texts and files among parts as a message of Responses, or nil if there are none.
+func spokenItem(role string, parts []modelapi.Part) fields {
 	parts = slices.DeleteFunc(slices.Clone(parts), func(p modelapi.Part) bool { return p.Kind == modelapi.CallAt })
 	form, err := modelapi.Prepare(modelapi.Responses, &modelapi.Step{Message: modelapi.Message{Role: role, Parts: parts}})
 	if err != nil {

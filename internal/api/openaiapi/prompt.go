@@ -8,8 +8,8 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/causeway-sync/causeway/internal/format/closing"
 	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/session/said"
 )
 
 // A program sends the same instructions and tools with each turn. A record stores them only if they have changed, and
@@ -17,7 +17,7 @@ import (
 
 // withoutRepeats returns a record without the long fields that one of the last records of the turn's session has too.
 func (e *Endpoint) withoutRepeats(ctx context.Context, t *turn, rec record) (record, error) {
-	long := slices.DeleteFunc(closing.Prompt(), func(name string) bool { return len(rec.Response[name]) <= repeatedBytes })
+	long := slices.DeleteFunc(said.PromptPath(), func(name string) bool { return len(rec.Response[name]) <= repeatedBytes })
 	if len(long) == 0 || !t.exists {
 		return rec, nil
 	}
@@ -26,7 +26,7 @@ func (e *Endpoint) withoutRepeats(ctx context.Context, t *turn, rec record) (rec
 		if err != nil || len(rec.Same) == len(long) {
 			return rec, err
 		}
-		if !closing.Is(msg.ID) {
+		if !said.IsClosing(msg.ID) {
 			continue
 		}
 		earlier, _ := recordOf(msg) // empty if it is a large value, which fieldAt can read
@@ -50,7 +50,7 @@ func (e *Endpoint) withoutRepeats(ctx context.Context, t *turn, rec record) (rec
 
 // withRepeats puts the fields that [Endpoint.withoutRepeats] has left out back into a record of c.Session.
 func (e *Endpoint) withRepeats(c *Call, rec *record) (err error) {
-	for _, name := range closing.Prompt() {
+	for _, name := range said.PromptPath() {
 		if holder := rec.Same[name]; holder != "" && err == nil {
 			rec.Response[name], err = e.fieldAt(c.ctx(), c.space(), ref{session: c.Session, message: holder}, name)
 		}
@@ -74,7 +74,7 @@ func (c *Call) shown(response json.RawMessage) json.RawMessage {
 		return response
 	}
 	f := fieldsOf(response)
-	for _, name := range closing.Prompt() {
+	for _, name := range said.PromptPath() {
 		f[name] = json.RawMessage(requestFields[name].shown)
 	}
 	return encode(f)

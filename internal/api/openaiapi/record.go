@@ -9,10 +9,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/format/closing"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/said"
 )
 
 // The states of a response that the endpoint sets. A model's server may also end one as incomplete.
@@ -37,19 +37,19 @@ type record struct {
 	Again   string            `json:"again,omitempty"`   // the question of an earlier response that this one answers anew
 	Waiting []string          `json:"waiting,omitempty"` // the questions for which the session stays on the waiting list
 	Apart   *apart            `json:"apart,omitempty"`
-	Doubt   closing.Doubt     `json:"doubt,omitzero"`
+	Doubt   said.Doubt        `json:"doubt,omitzero"`
 
 	message string // that has the record
 }
 
 func (r *record) draft(id string) session.Draft {
-	return session.Draft{ID: id, Role: modelapi.Assistant, Content: []byte(`""`), Metadata: encode(object{closing.Member: r})}
+	return session.Draft{ID: id, Role: modelapi.Assistant, Content: []byte(`""`), Metadata: encode(object{said.ResponseMember: r})}
 }
 
 // recordOf reads the record of a closing message. If it was deleted or overwritten, the record is empty and ok is false.
 func recordOf(msg *session.Message) (rec *record, ok bool) {
 	rec = &record{message: msg.ID}
-	if json.Unmarshal(fieldsOf(msg.Metadata)[closing.Member], rec) != nil || rec.Response == nil || max(len(rec.Input), len(rec.Output)) > MaxItems {
+	if json.Unmarshal(fieldsOf(msg.Metadata)[said.ResponseMember], rec) != nil || rec.Response == nil || max(len(rec.Input), len(rec.Output)) > MaxItems {
 		return &record{}, false
 	}
 	return rec, true
@@ -142,7 +142,7 @@ func (m marks) on(drafts []session.Draft) []session.Draft {
 	drafts = slices.Clone(drafts)
 	for i := range drafts {
 		d := &drafts[i]
-		if m.aside && !closing.Is(d.ID) && !modelapi.Aside(d.Metadata) {
+		if m.aside && !said.IsClosing(d.ID) && !modelapi.Aside(d.Metadata) {
 			d.Metadata = modelapi.Joined(d.Metadata, encode(object{modelapi.AsideMember: true}))
 		}
 		if m.asker != "" && !(m.sparesRules && instructs(*d)) {
@@ -246,7 +246,7 @@ func copyOf(call fields, original, id, given string) session.Draft {
 
 // withCopies adds the copies of calls to messages of a session, which are in their order. A copy stands behind its original.
 func (e *Endpoint) withCopies(c *Call, sessionID string, ids []string) ([]string, error) {
-	first := slices.IndexFunc(ids, func(id string) bool { return !strings.HasPrefix(id, "msg_cw") && !closing.Is(id) })
+	first := slices.IndexFunc(ids, func(id string) bool { return !strings.HasPrefix(id, "msg_cw") && !said.IsClosing(id) })
 	if first < 0 {
 		return ids, nil
 	}

@@ -6,10 +6,10 @@ import (
 	"log/slog"
 	"slices"
 
-	"github.com/causeway-sync/causeway/internal/format/closing"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/said"
 	"github.com/causeway-sync/causeway/internal/session/waiting"
 )
 
@@ -57,7 +57,7 @@ func takenOver(doc *session.Document) bool {
 // saidWithStaff returns what staff and the customer said to each other between a response and the next one. The customer's
 // program has no id of these messages, so its next request still names the earlier response. The same holds for
 // questions that no model has answered.
-func (e *Endpoint) saidWithStaff(c *Call, previous string) (said []session.Message, _ error) {
+func (e *Endpoint) saidWithStaff(c *Call, previous string) (spoken []session.Message, _ error) {
 	ctx := service.WithMarks(c.ctx(), 0)
 	later, _, err := e.node.Messages(ctx, c.space(), c.Session, session.Query{Tree: true, After: previous, Limit: scanPage, Allowance: c.Allowance})
 	if err != nil && !errors.Is(err, session.ErrHistoryAway) {
@@ -68,23 +68,24 @@ func (e *Endpoint) saidWithStaff(c *Call, previous string) (said []session.Messa
 		if !below[msg.Parent] {
 			continue
 		}
-		if !closing.Is(msg.ID) {
-			below[msg.ID], said = true, append(said, msg)
+		if !said.IsClosing(msg.ID) {
+			below[msg.ID] = true
+			spoken = append(spoken, msg)
 			continue
 		}
 		rec, _ := recordOf(&msg)
-		said = slices.DeleteFunc(said, func(m session.Message) bool {
+		spoken = slices.DeleteFunc(spoken, func(m session.Message) bool {
 			return m.Redacted || slices.Contains(rec.Input, m.ID) || slices.Contains(rec.Output, m.ID) || fieldsOf(m.Metadata)["copy_of"] != nil
 		})
 	}
 	staffs := func(m session.Message) bool { return fieldsOf(m.Metadata).isTrue("human") }
 	answered := func(m session.Message) bool { return !session.IsUnanswered(m.ID) }
-	if slices.ContainsFunc(said, staffs) || !slices.ContainsFunc(said, answered) {
-		return said, nil
+	if slices.ContainsFunc(spoken, staffs) || !slices.ContainsFunc(spoken, answered) {
+		return spoken, nil
 	}
 	doc, err := e.node.Session(ctx, c.space(), c.Session)
 	if err != nil || fieldsOf(doc.Context)["takeovers"] == nil {
 		return nil, err
 	}
-	return said, nil
+	return spoken, nil
 }

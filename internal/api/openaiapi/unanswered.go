@@ -12,12 +12,12 @@ import (
 	"net/http"
 	"slices"
 
-	"github.com/causeway-sync/causeway/internal/format/closing"
 	"github.com/causeway-sync/causeway/internal/format/large"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/format/resent"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/said"
 	"github.com/causeway-sync/causeway/internal/session/waiting"
 )
 
@@ -66,7 +66,7 @@ func (e *Endpoint) leaveOutUnanswered(ctx context.Context, t *turn) error {
 		if err != nil {
 			return err
 		}
-		if rec, _ := recordOf(msg); closing.Is(msg.ID) && rec.answered() {
+		if rec, _ := recordOf(msg); said.IsClosing(msg.ID) && rec.answered() {
 			for _, id := range rec.Input {
 				answered[id] = true
 			}
@@ -222,9 +222,9 @@ func (e *Endpoint) readUnanswered(ctx context.Context, t *turn, listed bool) (u 
 			switch {
 			case err != nil:
 				return err
-			case closing.Is(msg.ID) && listed:
+			case said.IsClosing(msg.ID) && listed:
 				return e.readStillWaiting(ctx, t, msg.ID, replied, &u)
-			case closing.Is(msg.ID):
+			case said.IsClosing(msg.ID):
 				return nil
 			case !session.IsUnanswered(msg.ID):
 				replied = replied || modelapi.RoleFor(msg.Role) == modelapi.Assistant

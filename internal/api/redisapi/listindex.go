@@ -10,10 +10,10 @@ import (
 
 	"github.com/google/btree"
 
-	"github.com/causeway-sync/causeway/internal/format/closing"
 	"github.com/causeway-sync/causeway/internal/format/large"
 	"github.com/causeway-sync/causeway/internal/format/redislist"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/said"
 	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
@@ -147,7 +147,7 @@ func (x *listIndex) update(live *views.Live, m views.LiveMessage) error {
 		x.inOrder.Delete(old)
 		x.counts.add(old, -1)
 	}
-	if m.Redacted || closing.Is(m.ID) {
+	if m.Redacted || said.IsClosing(m.ID) {
 		return nil
 	}
 	// The bytes of a large element lie in a file. The index does without them, so null stands for them.

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/causeway-sync/causeway/internal/format/closing"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/format/rawjson"
 	"github.com/causeway-sync/causeway/internal/format/responses"
@@ -75,18 +74,18 @@ func ChatOf(d *session.Document, told, stored []session.Message) *Chat {
 // lastPrompt returns the instructions and tools with which the OpenAI endpoint gave its last answer in the conversation.
 func lastPrompt(stored []session.Message, byID map[string]*session.Message) map[string]json.RawMessage {
 	for i := range slices.Backward(stored) {
-		if !closing.Is(stored[i].ID) {
+		if !said.IsClosing(stored[i].ID) {
 			continue
 		}
-		record := closing.Read(stored[i].Metadata)
+		record := said.ReadResponseRecord(stored[i].Metadata)
 		if !slices.ContainsFunc(record.Output, func(id string) bool { return byID[id] != nil && !modelapi.Aside(byID[id].Metadata) }) {
 			continue
 		}
 		prompt := map[string]json.RawMessage{}
-		for _, name := range closing.Prompt() {
+		for _, name := range said.PromptPath() {
 			prompt[name] = record.Response[name]
 			if holder := byID[record.Same[name]]; holder != nil {
-				prompt[name] = closing.Read(holder.Metadata).Response[name]
+				prompt[name] = said.ReadResponseRecord(holder.Metadata).Response[name]
 			}
 		}
 		return prompt

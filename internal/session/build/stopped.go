@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"github.com/causeway-sync/causeway/clocksync"
-	"github.com/causeway-sync/causeway/internal/format/closing"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/said"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -63,8 +63,8 @@ func (w *Builder) wasLeft(dot vclock.Dot) (bool, error) {
 		if err != nil || op.Session != w.Cmd.Session || op.Key != "" || !session.IsOfEndpoint(put.ID) {
 			return false, err
 		}
-		if closing.Is(put.ID) {
-			return closing.HasLeft(put.Metadata), nil
+		if said.IsClosing(put.ID) {
+			return said.HasLeft(put.Metadata), nil
 		}
 	}
 	return false, nil

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/causeway-sync/causeway/internal/format/closing"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/said"
 )
 
 // carryOver returns the commands that do to each survivor what clients have done to its copy.
@@ -75,7 +75,7 @@ func takesResponse(ops []*write) bool {
 		if !redacts || op.Actor != ops[0].Actor || int(op.Dot.Seq-ops[0].Dot.Seq) != i {
 			return false
 		}
-		if closing.Is(x.Message) {
+		if said.IsClosing(x.Message) {
 			return true
 		}
 	}

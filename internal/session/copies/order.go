@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/conflict"
-	"github.com/causeway-sync/causeway/internal/format/closing"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/said"
 	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -220,7 +220,7 @@ func (w *window) inOrderOfTurns() (list []*message) {
 		queues[next] = queues[next][1:]
 		if m.live && !m.drop && !listed[m] {
 			list, current = append(list, m), next
-			if closing.Is(m.id) {
+			if said.IsClosing(m.id) {
 				current = -1
 			}
 		}

@@ -6,10 +6,10 @@ import (
 
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/conflict"
-	"github.com/causeway-sync/causeway/internal/format/closing"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/format/resent"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/said"
 )
 
 // This file pairs the turns that a program has resent with their originals.
@@ -39,7 +39,7 @@ func resentRows(feed []*write) (rows [][]*message) {
 // pairResent finds the copies in the hearsay of one request.
 func (w *window) pairResent(row []*message) {
 	unspoken := func(m *message) bool {
-		return closing.Is(m.id) || m.role == modelapi.System || m.role == resent.Reasoning
+		return said.IsClosing(m.id) || m.role == modelapi.System || m.role == resent.Reasoning
 	}
 	spoken, missed := slices.DeleteFunc(slices.Clone(row), unspoken), slices.DeleteFunc(w.missedBy(row), unspoken)
 	var resentBefore conflict.Rank // the program has sent what is older with an earlier request, if at all

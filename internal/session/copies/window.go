@@ -6,12 +6,12 @@ import (
 	"strings"
 
 	"github.com/causeway-sync/causeway/conflict"
-	"github.com/causeway-sync/causeway/internal/format/closing"
 	"github.com/causeway-sync/causeway/internal/format/large"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/format/resent"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/merge"
+	"github.com/causeway-sync/causeway/internal/session/said"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -59,7 +59,7 @@ type turn struct {
 		Created   uint64 `json:"created_at"`
 		Completed uint64 `json:"completed_at"`
 	}
-	Doubt closing.Doubt
+	Doubt said.Doubt
 	Apart json.RawMessage
 
 	closer  *message
@@ -157,7 +157,7 @@ func readWindow(src session.Source, from uint64) (*window, error) {
 					from = min(from, at.Slot)
 				}
 			}
-			if closing.HasUnseen(put.Metadata) {
+			if said.HasUnseen(put.Metadata) {
 				seen = turnOf(op).without(seen)
 			} else if origins[op.Dot.Origin] { // the op had seen all that the first op of its origin had
 				continue
@@ -274,7 +274,7 @@ func (w *window) noteRemoval(op *write) {
 }
 
 func (w *window) noteTurn(closer *message) {
-	if !closing.Is(closer.id) {
+	if !said.IsClosing(closer.id) {
 		return
 	}
 	t := turnOf(closer.write)
@@ -291,7 +291,7 @@ func turnOf(op *write) *turn {
 	put, _ := op.Body.(session.Put)
 	var members map[string]json.RawMessage
 	var t turn
-	if op.Imported || json.Unmarshal(put.Metadata, &members) != nil || json.Unmarshal(members[closing.Member], &t) != nil {
+	if op.Imported || json.Unmarshal(put.Metadata, &members) != nil || json.Unmarshal(members[said.ResponseMember], &t) != nil {
 		return &turn{}
 	}
 	return &t

@@ -1,16 +1,16 @@
 package merge
 
 import (
-	"github.com/causeway-sync/causeway/internal/format/closing"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/said"
 )
 
 // noteHearsay leaves a note for package copies if the op may have met its copy or its original.
 func (a *applier) noteHearsay() error {
 	var overlaps bool // messages reached the op's node while the model answered
 	if x, puts := a.Op.Body.(session.Put); puts {
-		doubts := closing.Is(x.ID) && closing.HasDoubt(x.Metadata)
-		overlaps = doubts && closing.HasUnseen(x.Metadata)
+		doubts := said.IsClosing(x.ID) && said.HasDoubt(x.Metadata)
+		overlaps = doubts && said.HasUnseen(x.Metadata)
 		a.Head.HasHearsay = a.Head.HasHearsay || doubts || session.IsHearsay(x.ID)
 	}
 	if x, removes := a.Op.Body.(session.Remove); removes {

@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/causeway-sync/causeway/internal/format/closing"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/vclock"
@@ -33,7 +32,7 @@ type Answer struct {
 }
 
 // Hidden reports whether a person neither sees nor counts the message with this id.
-func Hidden(id string) bool { return closing.Is(id) }
+func Hidden(id string) bool { return IsClosing(id) }
 
 // Of returns what a message said. The caller has expanded its large values.
 func Of(m *session.Message) Message {
@@ -62,7 +61,7 @@ func Of(m *session.Message) Message {
 
 // answerOf returns nil if the response has no answer, or its record was redacted.
 func answerOf(m *session.Message) *Answer {
-	record := closing.Read(m.Metadata)
+	record := ReadResponseRecord(m.Metadata)
 	if len(record.Output) == 0 {
 		return nil
 	}
@@ -76,7 +75,7 @@ func answerOf(m *session.Message) *Answer {
 func Answers(list []session.Message) map[string]*Answer {
 	answers := map[string]*Answer{}
 	for i := range list {
-		if !closing.Is(list[i].ID) {
+		if !IsClosing(list[i].ID) {
 			continue
 		}
 		if answer := answerOf(&list[i]); answer != nil {

@@ -1,4 +1,4 @@
-package closing
+package said
 
 import "testing"
 
@@ -8,7 +8,7 @@ func TestIs(t *testing.T) {
 		"resp_cw0123456789abcdef": true, "run_cw0123456789abcdef": true,
 		"msg_cw0123456789abcdef": false, "resp_cw01234567-9abcdef": false, "resp_cw0123": false, "resp": false, "": false,
 	} {
-		if Is(id) != want {
+		if IsClosing(id) != want {
 			t.Errorf("Is(%q) is not %v", id, want)
 		}
 	}

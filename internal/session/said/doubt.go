@@ -1,4 +1,4 @@
-package closing
+package said
 
 import "bytes"
 
