@@ -9,8 +9,8 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/auth/token"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
-	"github.com/causeway-sync/causeway/internal/format/redislist"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/redislist"
 	"github.com/causeway-sync/causeway/internal/session/said"
 	"github.com/causeway-sync/causeway/protocol/live"
 )

@@ -11,8 +11,8 @@ import (
 	"github.com/google/btree"
 
 	"github.com/causeway-sync/causeway/internal/format/large"
-	"github.com/causeway-sync/causeway/internal/format/redislist"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/redislist"
 	"github.com/causeway-sync/causeway/internal/session/said"
 	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/protocol"

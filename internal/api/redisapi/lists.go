@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/causeway-sync/causeway/internal/format/redislist"
+	"github.com/causeway-sync/causeway/internal/session/redislist"
 )
 
 const keptBytes = 2 << 20 // of the sessions that a transaction holds in memory

@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/format/redislist"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/redislist"
 	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/sync/writes"
 )

@@ -8,9 +8,9 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
-	"github.com/causeway-sync/causeway/internal/format/redislist"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/author"
+	"github.com/causeway-sync/causeway/internal/session/redislist"
 	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/store/kv"
 	"github.com/causeway-sync/causeway/internal/store/memstore"

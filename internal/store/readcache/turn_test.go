@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/causeway-sync/causeway/internal/format/redislist"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/redislist"
 	"github.com/causeway-sync/causeway/internal/store/readcache"
 )
 
