@@ -14,7 +14,6 @@ import (
 
 	"github.com/causeway-sync/causeway/client"
 	"github.com/causeway-sync/causeway/internal/format/chatfile"
-	"github.com/causeway-sync/causeway/internal/format/rows"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/excerpt"
@@ -45,7 +44,7 @@ func runExport(ctx context.Context, args []string, std streams) error {
 	switch {
 	case err != nil:
 		return err
-	case ex.format != formatCauseway && ex.format != formatOpenAI && !rows.IsFormat(ex.format):
+	case ex.format != formatCauseway && ex.format != formatOpenAI && !excerpt.IsRowFormat(ex.format):
 		return usagef("export: --format: got %q, want causeway, openai, csv or rows", ex.format)
 	case ex.label != "" && (ex.name != "" || labels{}.set(ex.label) != nil):
 		return usagef("export: want either --label KEY=VALUE or --session NAME, or neither")
@@ -146,7 +145,7 @@ type fetched struct {
 	chatfile.Conversation
 	entry excerpt.Entry
 	chat  *chatfile.Chat // in OpenAI's format; Conversation then has only the id
-	rows  []rows.Row     // in a flat format
+	rows  []excerpt.Row  // in a flat format
 	gone  bool           // erased or expired since it was listed, or nothing for the format
 	away  bool           // left out, since its history is; err says more
 	err   error
@@ -177,7 +176,7 @@ func (ex *exporter) print(ctx context.Context, w io.Writer, f *fetched) error {
 	if f.rows == nil {
 		return printJSON(w, line)
 	}
-	lines, err := rows.Encode(ex.format, f.rows)
+	lines, err := excerpt.EncodeRows(ex.format, f.rows)
 	if err == nil {
 		_, err = w.Write(lines)
 	}
@@ -190,7 +189,7 @@ func (ex *exporter) write(ctx context.Context, w io.Writer) error {
 	defer wait()
 	defer cancel()
 	buffered := bufio.NewWriterSize(w, 64<<10)
-	if _, err := buffered.WriteString(rows.Header(ex.format)); err != nil {
+	if _, err := buffered.WriteString(excerpt.RowHeader(ex.format)); err != nil {
 		return err
 	}
 	for slot := range results {
@@ -279,8 +278,8 @@ func (ex *exporter) fetchCopy(ctx context.Context, entry excerpt.Entry) (f fetch
 	if err != nil {
 		return f, err
 	}
-	if rows.IsFormat(ex.format) {
-		f.rows = rows.Of(entry.Space, &whole, ex.dates)
+	if excerpt.IsRowFormat(ex.format) {
+		f.rows = excerpt.RowsOf(entry.Space, &whole, ex.dates)
 		if len(f.rows) == 0 || service.HoldsOwnState(entry.ID, whole.Session.Labels) {
 			return fetched{gone: true}, nil
 		}
@@ -307,7 +306,7 @@ func (ex *exporter) readCopy(ctx context.Context, entry excerpt.Entry) (whole se
 	if entry.Shared { // the node goes through a shared session for each part
 		query.Set("limit", strconv.Itoa(service.MaxPage))
 	}
-	if rows.IsFormat(ex.format) {
+	if excerpt.IsRowFormat(ex.format) {
 		query.Set("origins", "true")
 	}
 	for {

@@ -15,7 +15,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/api/httpapi/route"
 	"github.com/causeway-sync/causeway/internal/format/chatfile"
 	"github.com/causeway-sync/causeway/internal/format/rawjson"
-	"github.com/causeway-sync/causeway/internal/format/rows"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/limits"
 	"github.com/causeway-sync/causeway/internal/session"
@@ -96,7 +95,7 @@ func (a *api) export(w http.ResponseWriter, r *http.Request) error {
 		return problem.New("not_found", "this node does not export")
 	}
 	q := parse.NewQuery(r)
-	d := download{api: a, query: readExportQuery(q), format: q.OneOf("as", "causeway", rows.CSV, rows.JSONLines)}
+	d := download{api: a, query: readExportQuery(q), format: q.OneOf("as", "causeway", excerpt.CSV, excerpt.JSONLines)}
 	d.query.Limit, d.dates = service.MaxPage, excerpt.Range{From: d.query.From, Until: q.Time("until")}
 	if !d.dates.Until.IsZero() && d.dates.Until.Before(d.dates.From) {
 		q.Fail("until", "a time that is not before from")
@@ -124,7 +123,7 @@ func (d *download) send(w http.ResponseWriter, r *http.Request) error {
 	if len(list.Withheld) > 0 {
 		w.Header().Add(headerNotCovered, fmt.Sprintf("sessions with other people's words: %d, which GET /v1/sessions lists as withheld", len(list.Withheld)))
 	}
-	out := &prefixed{Writer: exchange.Download(w), prefix: rows.Header(d.format)}
+	out := &prefixed{Writer: exchange.Download(w), prefix: excerpt.RowHeader(d.format)}
 	for {
 		for _, entry := range list.Sessions {
 			if err := d.sendSession(out, r, entry); gone(err) != nil {
@@ -170,7 +169,7 @@ func (p *prefixed) Write(b []byte) (int, error) {
 
 func (d *download) setHeaders(h http.Header, gaps service.ExportGaps) {
 	h.Set("Content-Type", "application/jsonl")
-	if d.format == rows.CSV {
+	if d.format == excerpt.CSV {
 		h.Set("Content-Type", "text/csv; charset=utf-8")
 	}
 	h.Set("X-Content-Type-Options", "nosniff")
@@ -238,11 +237,11 @@ func (d *download) readWhole(ctx context.Context, hold *limits.Hold, space, id s
 // encode returns the lines of a session, which may be none.
 func (d *download) encode(ctx context.Context, entry excerpt.Entry, id string, whole *session.Copy) ([]byte, error) {
 	space := entry.Space
-	if rows.IsFormat(d.format) {
+	if excerpt.IsRowFormat(d.format) {
 		if service.HoldsOwnState(whole.Session.ID, whole.Session.Labels) {
 			return nil, nil
 		}
-		return rows.Encode(d.format, rows.Of(space, whole, d.dates))
+		return excerpt.EncodeRows(d.format, excerpt.RowsOf(space, whole, d.dates))
 	}
 	if !d.dates.Cut(whole, entry.Shared) {
 		return nil, nil

@@ -1,4 +1,4 @@
-package rows
+package excerpt
 
 import (
 	"encoding/csv"
@@ -8,11 +8,7 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/session/excerpt"
-	"github.com/causeway-sync/causeway/internal/testing/purity"
 )
-
-func TestPure(t *testing.T) { purity.Check(t) }
 
 func TestTextStaysText(t *testing.T) {
 	t.Parallel()
@@ -20,11 +16,11 @@ func TestTextStaysText(t *testing.T) {
 		"TRUE", "March 3", "SEPT2", "'quoted'", `"=1"`}
 	plain := []string{"", "Hello", "Größe 5", "你好", "May I?", "true love", "[call f] {}", "a,\"b\"\r\n=c"}
 	for _, text := range slices.Concat(marked, plain) {
-		lines, err := Encode(CSV, []Row{{Person: text, Text: text}})
+		lines, err := EncodeRows(CSV, []Row{{Person: text, Text: text}})
 		if err != nil {
 			t.Fatal(err)
 		}
-		records, err := csv.NewReader(strings.NewReader(Header(CSV) + string(lines))).ReadAll()
+		records, err := csv.NewReader(strings.NewReader(RowHeader(CSV) + string(lines))).ReadAll()
 		want := strings.ReplaceAll(text, "\r\n", "\n") // as the reader does
 		if slices.Contains(marked, text) {
 			want = "'" + want
@@ -54,7 +50,7 @@ func TestRowsNameThePersonAndTheModel(t *testing.T) {
 		m := session.Message{Role: c.role, Content: json.RawMessage(`"Hi"`), Metadata: json.RawMessage(c.metadata)}
 		whole.Messages = append(whole.Messages, session.CopiedMessage{Message: m})
 	}
-	list := Of("shop", &whole, excerpt.Range{})
+	list := RowsOf("shop", &whole, Range{})
 	for i, c := range cases {
 		if r := list[i]; r.Person != c.person || r.Model != c.model || r.Human != c.human || r.Text != "Hi" {
 			t.Errorf("row of %+v = %+v", c, r)

@@ -1,7 +1,4 @@
-// Package rows makes the flat format of an export, which has a row for each message, as CSV or JSON lines.
-//
-// The package is pure.
-package rows
+package excerpt
 
 import (
 	"cmp"
@@ -11,10 +8,11 @@ import (
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/approvals"
-	"github.com/causeway-sync/causeway/internal/session/excerpt"
 	"github.com/causeway-sync/causeway/internal/session/said"
 	"github.com/causeway-sync/causeway/vclock"
 )
+
+// This file makes the flat format of an export, which has a row for each message, as CSV or JSON lines.
 
 // Row is one message. docs/reference/export-format.md describes the columns.
 type Row struct {
@@ -33,8 +31,8 @@ type Row struct {
 	Approvals []approvals.Approval `json:"approvals,omitempty"`
 }
 
-// Of returns the rows of a session's messages in a range of dates. The copy is whole, and its messages have their origins.
-func Of(space string, whole *session.Copy, dates excerpt.Range) []Row {
+// RowsOf returns the rows of a session's messages in a range of dates. The copy is whole, and its messages have their origins.
+func RowsOf(space string, whole *session.Copy, dates Range) []Row {
 	messages := make([]session.Message, len(whole.Messages))
 	for i := range whole.Messages {
 		messages[i] = whole.Messages[i].Message

@@ -1,4 +1,4 @@
-package rows
+package excerpt
 
 import (
 	"bytes"
@@ -20,19 +20,19 @@ const (
 	JSONLines = "rows"
 )
 
-// IsFormat reports whether a name is that of an encoding of rows.
-func IsFormat(name string) bool { return name == CSV || name == JSONLines }
+// IsRowFormat reports whether a name is that of an encoding of rows.
+func IsRowFormat(name string) bool { return name == CSV || name == JSONLines }
 
-// Header returns what a file of a format begins with. The byte order mark tells a spreadsheet that the file is UTF-8.
-func Header(format string) string {
+// RowHeader returns what a file of a format begins with. The byte order mark tells a spreadsheet that the file is UTF-8.
+func RowHeader(format string) string {
 	if format != CSV {
 		return ""
 	}
 	return "\ufeffspace,session,person,time,role,text,model,site,human,author,message,approvals\n"
 }
 
-// Encode returns the lines of some rows.
-func Encode(format string, list []Row) ([]byte, error) {
+// EncodeRows returns the lines of some rows.
+func EncodeRows(format string, list []Row) ([]byte, error) {
 	var out bytes.Buffer
 	if format == CSV {
 		records := make([][]string, len(list))
