@@ -21,7 +21,7 @@ import (
 	"golang.org/x/term"
 
 	"github.com/causeway-sync/causeway/client"
-	"github.com/causeway-sync/causeway/internal/format/chatfile"
+	"github.com/causeway-sync/causeway/internal/chatfile"
 	"github.com/causeway-sync/causeway/internal/format/large"
 	"github.com/causeway-sync/causeway/internal/format/rawjson"
 	"github.com/causeway-sync/causeway/internal/session"

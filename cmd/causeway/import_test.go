@@ -18,7 +18,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/httpapitest"
-	"github.com/causeway-sync/causeway/internal/format/chatfile"
+	"github.com/causeway-sync/causeway/internal/chatfile"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/testing/datatest"

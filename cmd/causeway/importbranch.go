@@ -6,7 +6,7 @@ import (
 	"net/url"
 
 	"github.com/causeway-sync/causeway/client"
-	"github.com/causeway-sync/causeway/internal/format/chatfile"
+	"github.com/causeway-sync/causeway/internal/chatfile"
 )
 
 // checkBranch returns an error if a session shows a model another branch than the file has chosen.

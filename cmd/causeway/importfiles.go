@@ -14,7 +14,7 @@ import (
 	"sync"
 
 	"github.com/causeway-sync/causeway/client"
-	"github.com/causeway-sync/causeway/internal/format/chatfile"
+	"github.com/causeway-sync/causeway/internal/chatfile"
 )
 
 // attachments are the files that ChatGPT's export has beside conversations.json. The directory is

@@ -8,7 +8,7 @@ import (
 	"os"
 
 	"github.com/causeway-sync/causeway/client"
-	"github.com/causeway-sync/causeway/internal/format/chatfile"
+	"github.com/causeway-sync/causeway/internal/chatfile"
 	"github.com/causeway-sync/causeway/internal/session"
 )
 

@@ -9,7 +9,7 @@ import (
 
 	"github.com/causeway-sync/causeway/client"
 	"github.com/causeway-sync/causeway/conflict/text"
-	"github.com/causeway-sync/causeway/internal/format/chatfile"
+	"github.com/causeway-sync/causeway/internal/chatfile"
 	"github.com/causeway-sync/causeway/internal/format/rawjson"
 	"github.com/causeway-sync/causeway/internal/session"
 )

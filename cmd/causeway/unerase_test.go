@@ -11,7 +11,7 @@ import (
 
 	"github.com/causeway-sync/causeway/core"
 	"github.com/causeway-sync/causeway/internal/auth/audit"
-	"github.com/causeway-sync/causeway/internal/format/chatfile"
+	"github.com/causeway-sync/causeway/internal/chatfile"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/testing/nodetest"
 )

@@ -13,7 +13,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/api/httpapi/parse"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/problem"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/route"
-	"github.com/causeway-sync/causeway/internal/format/chatfile"
+	"github.com/causeway-sync/causeway/internal/chatfile"
 	"github.com/causeway-sync/causeway/internal/format/rawjson"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/limits"

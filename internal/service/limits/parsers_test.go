@@ -19,7 +19,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/api/httpapi"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/httpapitest"
 	"github.com/causeway-sync/causeway/internal/auth/token"
-	"github.com/causeway-sync/causeway/internal/format/chatfile"
+	"github.com/causeway-sync/causeway/internal/chatfile"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/format/rawjson"
 	"github.com/causeway-sync/causeway/internal/rollout/fedavg"

@@ -8,7 +8,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/api/httpapi/push"
 	"github.com/causeway-sync/causeway/internal/api/luascript"
 	"github.com/causeway-sync/causeway/internal/api/redisapi"
-	"github.com/causeway-sync/causeway/internal/format/chatfile"
+	"github.com/causeway-sync/causeway/internal/chatfile"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/node/admission"
 	"github.com/causeway-sync/causeway/internal/node/filekeeper"
