@@ -19,8 +19,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/api/httpapi"
 	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/node/clock"
+	"github.com/causeway-sync/causeway/internal/session/sessiontest"
 	"github.com/causeway-sync/causeway/internal/store"
-	"github.com/causeway-sync/causeway/session/sessiontest"
 )
 
 // What the APIs answer to a question, with a tool call and more than requests can

@@ -11,8 +11,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/causeway-sync/causeway/internal/session/sessiontest"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
-	"github.com/causeway-sync/causeway/session/sessiontest"
 )
 
 // writer is one turn as some program stores it: elements that it pushes to a list, or messages that it sends over HTTP.

@@ -9,8 +9,8 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/modelview"
+	"github.com/causeway-sync/causeway/internal/session/sessiontest"
 	"github.com/causeway-sync/causeway/internal/session/views"
-	"github.com/causeway-sync/causeway/session/sessiontest"
 )
 
 var APIs = []string{"openai", "responses", "anthropic", "gemini", "interactions"}

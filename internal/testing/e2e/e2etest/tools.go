@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/causeway-sync/causeway/session/sessiontest"
+	"github.com/causeway-sync/causeway/internal/session/sessiontest"
 )
 
 // Tool is what a node says of a tool call.

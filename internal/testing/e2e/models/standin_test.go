@@ -11,7 +11,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/causeway-sync/causeway/session/sessiontest"
+	"github.com/causeway-sync/causeway/internal/session/sessiontest"
 )
 
 var apis = []string{"openai", "responses", "anthropic", "gemini", "interactions"}
