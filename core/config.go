@@ -15,12 +15,12 @@ import (
 	"github.com/causeway-sync/causeway/internal/cluster/gossip"
 	"github.com/causeway-sync/causeway/internal/cluster/membership"
 	"github.com/causeway-sync/causeway/internal/front"
+	"github.com/causeway-sync/causeway/internal/modelserver"
 	"github.com/causeway-sync/causeway/internal/node/admission"
 	"github.com/causeway-sync/causeway/internal/node/clock"
 	"github.com/causeway-sync/causeway/internal/node/compaction"
 	"github.com/causeway-sync/causeway/internal/node/searcher"
 	"github.com/causeway-sync/causeway/internal/run/config"
-	"github.com/causeway-sync/causeway/internal/run/modelserver"
 	"github.com/causeway-sync/causeway/internal/sync/syncconfig"
 	"github.com/causeway-sync/causeway/protocol/peers"
 )

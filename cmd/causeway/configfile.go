@@ -10,8 +10,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/authn"
 	"github.com/causeway-sync/causeway/internal/auth/secret"
 	"github.com/causeway-sync/causeway/internal/front"
+	"github.com/causeway-sync/causeway/internal/modelserver"
 	"github.com/causeway-sync/causeway/internal/run/config"
-	"github.com/causeway-sync/causeway/internal/run/modelserver"
 )
 
 // loadConfig reads a node's configuration file. A key or certificate with a relative path is looked for in the

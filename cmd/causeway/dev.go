@@ -20,10 +20,10 @@ import (
 	"github.com/causeway-sync/causeway/examples/chat"
 	"github.com/causeway-sync/causeway/internal/api/httpapi"
 	"github.com/causeway-sync/causeway/internal/front"
+	"github.com/causeway-sync/causeway/internal/modelserver/scripted"
 	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
-	"github.com/causeway-sync/causeway/internal/run/modelserver/scripted"
 	"github.com/causeway-sync/causeway/internal/tool/launch/ports"
 )
 

@@ -16,7 +16,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/run/modelserver/scripted"
+	"github.com/causeway-sync/causeway/internal/modelserver/scripted"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 	"github.com/causeway-sync/causeway/internal/testing/nodetest"

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/causeway-sync/causeway/internal/run/modelserver/scripted"
+	"github.com/causeway-sync/causeway/internal/modelserver/scripted"
 )
 
 const (

@@ -18,9 +18,9 @@ import (
 
 	"github.com/causeway-sync/causeway/client"
 	"github.com/causeway-sync/causeway/internal/format/rawjson"
+	"github.com/causeway-sync/causeway/internal/modelserver"
 	"github.com/causeway-sync/causeway/internal/rollout"
 	"github.com/causeway-sync/causeway/internal/run/config"
-	"github.com/causeway-sync/causeway/internal/run/modelserver"
 )
 
 // wanted is a rollout as people write it down.

@@ -12,7 +12,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/causeway-sync/causeway/internal/run/modelserver/scripted"
+	"github.com/causeway-sync/causeway/internal/modelserver/scripted"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 	"github.com/causeway-sync/causeway/internal/testing/need"
 )

@@ -5,7 +5,7 @@ import (
 	"sync"
 
 	"github.com/causeway-sync/causeway/internal/auth/provider"
-	"github.com/causeway-sync/causeway/internal/run/modelserver"
+	"github.com/causeway-sync/causeway/internal/modelserver"
 )
 
 // modelSources are where the model servers in force come from. A reload changes one source, and a rollout the other.

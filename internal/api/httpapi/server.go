@@ -23,7 +23,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/accounts"
 	"github.com/causeway-sync/causeway/internal/auth/audit"
 	"github.com/causeway-sync/causeway/internal/auth/token"
-	"github.com/causeway-sync/causeway/internal/run/modelserver"
+	"github.com/causeway-sync/causeway/internal/modelserver"
 	"github.com/causeway-sync/causeway/internal/run/panics"
 	"github.com/causeway-sync/causeway/internal/run/telemetry"
 	"github.com/causeway-sync/causeway/internal/service"

@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/run/modelserver"
+	"github.com/causeway-sync/causeway/internal/modelserver"
 )
 
 const (

@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi"
-	"github.com/causeway-sync/causeway/internal/run/modelserver"
+	"github.com/causeway-sync/causeway/internal/modelserver"
 )
 
 // BenchmarkLongChat measures a stored turn of a chat that resends 500 messages.

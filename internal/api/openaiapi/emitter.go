@@ -9,7 +9,7 @@ import (
 	"strconv"
 
 	"github.com/causeway-sync/causeway/internal/format/responses"
-	"github.com/causeway-sync/causeway/internal/run/modelserver"
+	"github.com/causeway-sync/causeway/internal/modelserver"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/live"
 )

@@ -24,8 +24,8 @@ import (
 	lru "github.com/hashicorp/golang-lru"
 
 	"github.com/causeway-sync/causeway/internal/format/responses"
+	"github.com/causeway-sync/causeway/internal/modelserver"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
-	"github.com/causeway-sync/causeway/internal/run/modelserver"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/limits"
 	"github.com/causeway-sync/causeway/internal/service/refusal"

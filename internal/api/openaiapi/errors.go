@@ -9,7 +9,7 @@ import (
 	"strconv"
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi/problem"
-	"github.com/causeway-sync/causeway/internal/run/modelserver"
+	"github.com/causeway-sync/causeway/internal/modelserver"
 	"github.com/causeway-sync/causeway/internal/session"
 )
 

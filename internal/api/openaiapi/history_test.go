@@ -16,8 +16,8 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
-	"github.com/causeway-sync/causeway/internal/run/modelserver"
-	"github.com/causeway-sync/causeway/internal/run/modelserver/scripted"
+	"github.com/causeway-sync/causeway/internal/modelserver"
+	"github.com/causeway-sync/causeway/internal/modelserver/scripted"
 	"github.com/causeway-sync/causeway/internal/service/limits"
 )
 

@@ -3,7 +3,7 @@ package openaiapi
 import (
 	"slices"
 
-	"github.com/causeway-sync/causeway/internal/run/modelserver"
+	"github.com/causeway-sync/causeway/internal/modelserver"
 	"github.com/causeway-sync/causeway/internal/service"
 )
 

@@ -12,8 +12,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/run/modelserver"
-	"github.com/causeway-sync/causeway/internal/run/modelserver/scripted"
+	"github.com/causeway-sync/causeway/internal/modelserver"
+	"github.com/causeway-sync/causeway/internal/modelserver/scripted"
 )
 
 // serverReply is how a model server ends or refuses a turn.

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/run/modelserver/scripted"
+	"github.com/causeway-sync/causeway/internal/modelserver/scripted"
 	"github.com/causeway-sync/causeway/internal/search"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store"

@@ -15,8 +15,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/modelserver/scripted"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
-	"github.com/causeway-sync/causeway/internal/run/modelserver/scripted"
 	"github.com/causeway-sync/causeway/internal/tool/launch/ports"
 )
 

@@ -12,9 +12,9 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/edge"
+	"github.com/causeway-sync/causeway/internal/modelserver"
+	"github.com/causeway-sync/causeway/internal/modelserver/scripted"
 	"github.com/causeway-sync/causeway/internal/rollout"
-	"github.com/causeway-sync/causeway/internal/run/modelserver"
-	"github.com/causeway-sync/causeway/internal/run/modelserver/scripted"
 	"github.com/causeway-sync/causeway/internal/service"
 )
 

@@ -19,8 +19,8 @@ import (
 
 	"github.com/causeway-sync/causeway/core"
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
-	"github.com/causeway-sync/causeway/internal/run/modelserver"
-	"github.com/causeway-sync/causeway/internal/run/modelserver/scripted"
+	"github.com/causeway-sync/causeway/internal/modelserver"
+	"github.com/causeway-sync/causeway/internal/modelserver/scripted"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 	"github.com/causeway-sync/causeway/internal/testing/porttest"
 	"github.com/causeway-sync/causeway/internal/testing/wsraw"

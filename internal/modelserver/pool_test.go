@@ -20,8 +20,8 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/format/responses"
+	"github.com/causeway-sync/causeway/internal/modelserver/scripted"
 	"github.com/causeway-sync/causeway/internal/run/config"
-	"github.com/causeway-sync/causeway/internal/run/modelserver/scripted"
 	"github.com/causeway-sync/causeway/internal/service"
 )
 
