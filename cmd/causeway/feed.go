@@ -5,8 +5,8 @@ import (
 	"log/slog"
 	"strings"
 
+	"github.com/causeway-sync/causeway/internal/feed"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/tool/feed"
 )
 
 // runFeed passes the changes of one space, or of all, on until it is stopped, or until the receiver or the node refuses for good.

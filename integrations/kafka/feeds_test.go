@@ -17,10 +17,10 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/causeway-sync/causeway/client"
+	"github.com/causeway-sync/causeway/internal/feed/feedtest"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 	"github.com/causeway-sync/causeway/internal/testing/need"
 	"github.com/causeway-sync/causeway/internal/testing/nodetest"
-	"github.com/causeway-sync/causeway/internal/tool/feed/feedtest"
 )
 
 // TestCommand runs causeway feed as a process. Its parts share one broker, which is slow to start.

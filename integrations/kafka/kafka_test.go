@@ -16,11 +16,11 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/client"
+	"github.com/causeway-sync/causeway/internal/feed"
+	"github.com/causeway-sync/causeway/internal/feed/feedtest"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 	"github.com/causeway-sync/causeway/internal/testing/need"
 	"github.com/causeway-sync/causeway/internal/testing/porttest"
-	"github.com/causeway-sync/causeway/internal/tool/feed"
-	"github.com/causeway-sync/causeway/internal/tool/feed/feedtest"
 )
 
 func TestMain(m *testing.M) { e2etest.Main(m) }

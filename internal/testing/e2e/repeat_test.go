@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/client"
+	"github.com/causeway-sync/causeway/internal/feed"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
-	"github.com/causeway-sync/causeway/internal/tool/feed"
 )
 
 // changeTypes returns the types of the changes at an address behind a version, and the version behind them.

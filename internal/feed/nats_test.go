@@ -11,8 +11,8 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/causeway-sync/causeway/client"
-	"github.com/causeway-sync/causeway/internal/tool/feed"
-	"github.com/causeway-sync/causeway/internal/tool/feed/feedtest"
+	"github.com/causeway-sync/causeway/internal/feed"
+	"github.com/causeway-sync/causeway/internal/feed/feedtest"
 )
 
 func textsAt(t *testing.T, n feedtest.NATS, subject string) (texts []string) {

@@ -13,9 +13,9 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/client"
+	"github.com/causeway-sync/causeway/internal/feed"
 	"github.com/causeway-sync/causeway/internal/session/changefeed"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
-	"github.com/causeway-sync/causeway/internal/tool/feed"
 )
 
 // chain is a core node, a receiver, and the feed "crm" of all spaces between them.

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/client"
-	"github.com/causeway-sync/causeway/internal/tool/feed"
+	"github.com/causeway-sync/causeway/internal/feed"
 )
 
 // lastWord is the text of the last message of a conversation.

@@ -17,7 +17,7 @@ import (
 	"github.com/causeway-sync/causeway/client"
 	"github.com/causeway-sync/causeway/internal/api/httpapi"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/httpapitest"
-	"github.com/causeway-sync/causeway/internal/tool/feed"
+	"github.com/causeway-sync/causeway/internal/feed"
 )
 
 const waitForServer = 20 * time.Second

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/client"
-	"github.com/causeway-sync/causeway/internal/tool/feed"
+	"github.com/causeway-sync/causeway/internal/feed"
 )
 
 // recorder is a receiver that takes everything.

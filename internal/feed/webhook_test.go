@@ -19,8 +19,8 @@ import (
 	standardwebhooks "github.com/standard-webhooks/standard-webhooks/libraries/go"
 
 	"github.com/causeway-sync/causeway/client"
-	"github.com/causeway-sync/causeway/internal/tool/feed"
-	"github.com/causeway-sync/causeway/internal/tool/feed/feedtest"
+	"github.com/causeway-sync/causeway/internal/feed"
+	"github.com/causeway-sync/causeway/internal/feed/feedtest"
 )
 
 // hook is a receiver that keeps the texts of the requests that it takes.
