@@ -8,7 +8,7 @@ import (
 	"io"
 
 	"github.com/causeway-sync/causeway/client"
-	"github.com/causeway-sync/causeway/internal/store/backup"
+	"github.com/causeway-sync/causeway/internal/backup"
 )
 
 // baseBackup is the backup that --since names. Its head has been read.

@@ -10,7 +10,7 @@ import (
 	"path/filepath"
 
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
-	"github.com/causeway-sync/causeway/internal/store/backup"
+	"github.com/causeway-sync/causeway/internal/backup"
 	"github.com/causeway-sync/causeway/internal/store/keyring"
 )
 

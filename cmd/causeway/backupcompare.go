@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/causeway-sync/causeway/internal/backup"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/store/backup"
 	"github.com/causeway-sync/causeway/protocol"
 )
 

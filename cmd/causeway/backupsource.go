@@ -10,7 +10,7 @@ import (
 
 	"golang.org/x/term"
 
-	"github.com/causeway-sync/causeway/internal/store/backup"
+	"github.com/causeway-sync/causeway/internal/backup"
 	"github.com/causeway-sync/causeway/internal/store/keyring"
 )
 

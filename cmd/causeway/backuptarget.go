@@ -7,7 +7,7 @@ import (
 	"io"
 	"os"
 
-	"github.com/causeway-sync/causeway/internal/store/backup"
+	"github.com/causeway-sync/causeway/internal/backup"
 	"github.com/causeway-sync/causeway/internal/store/disk"
 )
 

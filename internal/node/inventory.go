@@ -6,7 +6,7 @@ import (
 	"io"
 	"log/slog"
 
-	"github.com/causeway-sync/causeway/internal/store/backup"
+	"github.com/causeway-sync/causeway/internal/backup"
 	"github.com/causeway-sync/causeway/internal/store/inventory"
 )
 

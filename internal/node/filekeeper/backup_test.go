@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/backup"
 	"github.com/causeway-sync/causeway/internal/node/filekeeper"
-	"github.com/causeway-sync/causeway/internal/store/backup"
 	"github.com/causeway-sync/causeway/protocol"
 )
 

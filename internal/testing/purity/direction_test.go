@@ -35,7 +35,7 @@ func TestJudge(t *testing.T) {
 		{"internal/node", modulePath + "/internal/api/httpapi", true},
 		{"internal/node", modulePath + "/internal/api/httpapi/push", true},
 		{"internal/node", modulePath + "/internal/api/redisapi", true},
-		{"internal/store/backup", modulePath + "/internal/api/httpapi", true},
+		{"internal/backup", modulePath + "/internal/api/httpapi", true},
 		{"internal/node", modulePath + "/internal/service", false},
 		{"internal/front", modulePath + "/internal/api/httpapi", false},
 		{"internal/api/httpapi", modulePath + "/internal/node", true},

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/causeway-sync/causeway/internal/store/backup"
+	"github.com/causeway-sync/causeway/internal/backup"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 )
 

@@ -13,9 +13,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/causeway-sync/causeway/internal/backup"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store"
-	"github.com/causeway-sync/causeway/internal/store/backup"
 	"github.com/causeway-sync/causeway/internal/store/files"
 	"github.com/causeway-sync/causeway/internal/store/inventory"
 	"github.com/causeway-sync/causeway/protocol"
