@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi/httpapitest"
-	"github.com/causeway-sync/causeway/internal/service/refusal"
+	"github.com/causeway-sync/causeway/internal/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
 )
 

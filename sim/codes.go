@@ -4,7 +4,7 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/causeway-sync/causeway/internal/service/refusal"
+	"github.com/causeway-sync/causeway/internal/refusal"
 	"github.com/causeway-sync/causeway/internal/store/memstore"
 )
 

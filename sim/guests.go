@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/service/refusal"
+	"github.com/causeway-sync/causeway/internal/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/guests"
 	"github.com/causeway-sync/causeway/internal/sync/uplink"

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/format/large"
-	"github.com/causeway-sync/causeway/internal/service/refusal"
+	"github.com/causeway-sync/causeway/internal/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/sync/filesync"

@@ -19,7 +19,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/api/httpapi"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/httpapitest"
 	"github.com/causeway-sync/causeway/internal/chatfile"
-	"github.com/causeway-sync/causeway/internal/service/refusal"
+	"github.com/causeway-sync/causeway/internal/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/testing/datatest"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"

@@ -14,9 +14,9 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/exchange"
+	"github.com/causeway-sync/causeway/internal/refusal"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/run/process"
-	"github.com/causeway-sync/causeway/internal/service/refusal"
 )
 
 const drainTimeout = 5 * time.Second // for requests under way after a stop

@@ -6,8 +6,8 @@ import (
 	"fmt"
 
 	"github.com/causeway-sync/causeway/internal/node/compaction"
+	"github.com/causeway-sync/causeway/internal/refusal"
 	"github.com/causeway-sync/causeway/internal/service"
-	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store"
 )

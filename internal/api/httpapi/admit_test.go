@@ -10,9 +10,9 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/httpapitest"
+	"github.com/causeway-sync/causeway/internal/refusal"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/intake"
-	"github.com/causeway-sync/causeway/internal/service/refusal"
 )
 
 // guarded is a service behind buckets that tests turn by hand.

@@ -14,9 +14,9 @@ import (
 	"github.com/causeway-sync/causeway/internal/api/httpapi/parse"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/problem"
 	"github.com/causeway-sync/causeway/internal/auth/audit"
+	"github.com/causeway-sync/causeway/internal/refusal"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/service/limits"
-	"github.com/causeway-sync/causeway/internal/service/refusal"
 )
 
 // agentsPath is where agents find the conversations as tools.

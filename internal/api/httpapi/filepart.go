@@ -10,7 +10,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/api/httpapi/exchange"
 	"github.com/causeway-sync/causeway/internal/format/large"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
-	"github.com/causeway-sync/causeway/internal/service/refusal"
+	"github.com/causeway-sync/causeway/internal/refusal"
 	"github.com/causeway-sync/causeway/protocol"
 )
 

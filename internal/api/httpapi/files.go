@@ -14,8 +14,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/api/httpapi/parse"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/problem"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
+	"github.com/causeway-sync/causeway/internal/refusal"
 	"github.com/causeway-sync/causeway/internal/service"
-	"github.com/causeway-sync/causeway/internal/service/refusal"
 )
 
 type filesAnswer struct {

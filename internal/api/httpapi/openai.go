@@ -17,8 +17,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/api/httpapi/route"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/stream"
 	"github.com/causeway-sync/causeway/internal/api/openaiapi"
+	"github.com/causeway-sync/causeway/internal/refusal"
 	"github.com/causeway-sync/causeway/internal/service"
-	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/protocol/live"
 )
 

@@ -18,11 +18,11 @@ import (
 	"github.com/causeway-sync/causeway/internal/api/httpapi/route"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/stream"
 	"github.com/causeway-sync/causeway/internal/modelserver"
+	"github.com/causeway-sync/causeway/internal/refusal"
 	"github.com/causeway-sync/causeway/internal/rollout"
 	"github.com/causeway-sync/causeway/internal/rollout/fedavg"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/service"
-	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
 )
 

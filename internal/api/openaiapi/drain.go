@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi/problem"
+	"github.com/causeway-sync/causeway/internal/refusal"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
-	"github.com/causeway-sync/causeway/internal/service/refusal"
 )
 
 // calls counts the requests that wait for a model, so that a node that stops can let them finish.

@@ -5,7 +5,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/auth/accounts"
 	"github.com/causeway-sync/causeway/internal/auth/token"
-	"github.com/causeway-sync/causeway/internal/service/refusal"
+	"github.com/causeway-sync/causeway/internal/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
 )
 

@@ -16,8 +16,8 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/api/luascript"
 	"github.com/causeway-sync/causeway/internal/auth/audit"
+	"github.com/causeway-sync/causeway/internal/refusal"
 	"github.com/causeway-sync/causeway/internal/service/limits"
-	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/completeness"
 	"github.com/causeway-sync/causeway/internal/sync/writes"

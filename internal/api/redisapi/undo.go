@@ -4,7 +4,7 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/causeway-sync/causeway/internal/service/refusal"
+	"github.com/causeway-sync/causeway/internal/refusal"
 )
 
 // A command that fails has written nothing. The store cannot take back a part of a transaction. So when a

@@ -10,8 +10,8 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/auth/token"
+	"github.com/causeway-sync/causeway/internal/refusal"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
-	"github.com/causeway-sync/causeway/internal/service/refusal"
 )
 
 // Set has the entries of the configuration, in their order. Several may have the same issuer.

@@ -10,7 +10,7 @@ import (
 	"github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go"
 
-	"github.com/causeway-sync/causeway/internal/service/refusal"
+	"github.com/causeway-sync/causeway/internal/refusal"
 )
 
 func TestMayRemove(t *testing.T) {

@@ -5,10 +5,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/refusal"
 	"github.com/causeway-sync/causeway/internal/rollout"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/service"
-	"github.com/causeway-sync/causeway/internal/service/refusal"
 )
 
 // fleetNode carries only the space fleet.

@@ -10,7 +10,7 @@ import (
 	"math"
 	"sync"
 
-	"github.com/causeway-sync/causeway/internal/service/refusal"
+	"github.com/causeway-sync/causeway/internal/refusal"
 )
 
 // Sizes of a [Budget].

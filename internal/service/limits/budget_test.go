@@ -4,8 +4,8 @@ import (
 	"errors"
 	"testing"
 
+	"github.com/causeway-sync/causeway/internal/refusal"
 	"github.com/causeway-sync/causeway/internal/service/limits"
-	"github.com/causeway-sync/causeway/internal/service/refusal"
 )
 
 // fill takes holds of one size until the budget refuses, and returns them.

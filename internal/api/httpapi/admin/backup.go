@@ -12,8 +12,8 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi/exchange"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/parse"
+	"github.com/causeway-sync/causeway/internal/refusal"
 	"github.com/causeway-sync/causeway/internal/service"
-	"github.com/causeway-sync/causeway/internal/service/refusal"
 )
 
 func (a *Handlers) backup(w http.ResponseWriter, r *http.Request) error {

@@ -8,8 +8,8 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi/parse"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/problem"
+	"github.com/causeway-sync/causeway/internal/refusal"
 	"github.com/causeway-sync/causeway/internal/service/limits"
-	"github.com/causeway-sync/causeway/internal/service/refusal"
 )
 
 // MaxBodyBytes bounds the body of a request, unless the call may carry large values.

@@ -15,8 +15,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/api/httpapi/push"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/route"
 	"github.com/causeway-sync/causeway/internal/auth/token"
+	"github.com/causeway-sync/causeway/internal/refusal"
 	"github.com/causeway-sync/causeway/internal/service"
-	"github.com/causeway-sync/causeway/internal/service/refusal"
 )
 
 // streamCall is how a message is carried out: as a call over HTTP.
