@@ -11,12 +11,12 @@ import (
 	"github.com/causeway-sync/causeway/internal/cluster/membership"
 	"github.com/causeway-sync/causeway/internal/front"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/fixture"
+	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
 // hostStore is the [membership.Store] of a fixture.
-type hostStore struct{ *fixture.Host }
+type hostStore struct{ *syncfixture.Host }
 
 func (s hostStore) Update(_ context.Context, do func(session.Tx) error) error {
 	s.MustUpdate(do)
@@ -25,7 +25,7 @@ func (s hostStore) Update(_ context.Context, do func(session.Tx) error) error {
 
 func nearOfUnusedEdge(t *testing.T) *near {
 	n := newNear(Config{}, nil, &front.Access{}, slog.New(slog.DiscardHandler))
-	n.ids = &membership.EdgeIDs{Store: hostStore{fixture.NewHost(t, "till")}, Node: "till",
+	n.ids = &membership.EdgeIDs{Store: hostStore{syncfixture.NewHost(t, "till")}, Node: "till",
 		Confirmed: func(session.Reader) ([]protocol.Feed, error) { return nil, nil }}
 	return n
 }

@@ -8,21 +8,21 @@ import (
 
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/fixture"
 	"github.com/causeway-sync/causeway/internal/sync/timesync"
 	"github.com/causeway-sync/causeway/internal/sync/writes"
+	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 )
 
 // site is a node with a store of its own.
 type site struct {
-	*fixture.Peer
+	*syncfixture.Peer
 	t     *testing.T
 	known viewCache
 	clock Server
 }
 
 func newSite(t *testing.T, name string) *site {
-	s := &site{Peer: fixture.NewPeer(t, name), t: t}
+	s := &site{Peer: syncfixture.NewPeer(t, name), t: t}
 	s.WallTime = uint64(time.Now().UnixMilli())
 	return s
 }
@@ -50,7 +50,7 @@ func (s *site) run(lines string) string {
 			args = append(args, []byte(word))
 		}
 		s.MustUpdate(func(tx session.Tx) (err error) {
-			run := &txn{Reader: tx, w: siteCommit{tx, s}, space: fixture.Space, views: &s.known, origin: s.Rep.Origin(), memory: &meter{}}
+			run := &txn{Reader: tx, w: siteCommit{tx, s}, space: syncfixture.Space, views: &s.known, origin: s.Rep.Origin(), memory: &meter{}}
 			run.now, run.doubt = s.clock.now()
 			reply, err = commands[string(args[0])].do(run, args[1:])
 			return err
@@ -168,7 +168,7 @@ func TestNotesOfDeletionsAreBounded(t *testing.T) {
 	here.run("hdel k " + strings.Join(fields, " "))
 	here.sync(there)
 	there.MustView(func(r session.Reader) error {
-		h, err := (&txn{Reader: r, space: fixture.Space, views: &viewCache{}}).hold("k")
+		h, err := (&txn{Reader: r, space: syncfixture.Space, views: &viewCache{}}).hold("k")
 		if err == nil && len(h.deletions) > maxDeletions {
 			t.Errorf("the session has %d notes", len(h.deletions))
 		}

@@ -5,14 +5,14 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/fixture"
 	"github.com/causeway-sync/causeway/internal/sync/keyexpiry"
+	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 )
 
 // readAndMark runs GET as a connection does: it marks the lapses afterwards.
 func (s *site) readAndMark(key string) {
 	s.MustUpdate(func(tx session.Tx) (err error) {
-		run := &txn{Reader: tx, w: siteCommit{tx, s}, space: fixture.Space, views: &s.known, origin: s.Rep.Origin(), memory: &meter{}}
+		run := &txn{Reader: tx, w: siteCommit{tx, s}, space: syncfixture.Space, views: &s.known, origin: s.Rep.Origin(), memory: &meter{}}
 		run.now, run.doubt = s.clock.now()
 		if _, err = commands["get"].do(run, [][]byte{[]byte(key)}); err != nil {
 			return err
@@ -24,12 +24,12 @@ func (s *site) readAndMark(key string) {
 // hiddenFromOthers reports whether the readers outside the Redis endpoint leave the key k out.
 func (s *site) hiddenFromOthers() (hidden bool) {
 	s.MustView(func(r session.Reader) error {
-		m, err := session.HeadAt(r, fixture.Space, "k")
+		m, err := session.HeadAt(r, syncfixture.Space, "k")
 		if err != nil {
 			return err
 		}
 		now, doubt := s.clock.now()
-		check := keyexpiry.Check{Source: &session.Source{Reader: r, Space: fixture.Space, Session: "k", Head: m}, Clock: keyexpiry.Clock{Now: now, Doubt: doubt}}
+		check := keyexpiry.Check{Source: &session.Source{Reader: r, Space: syncfixture.Space, Session: "k", Head: m}, Clock: keyexpiry.Clock{Now: now, Doubt: doubt}}
 		hidden, err = check.Hides("/" + root + "/" + own + "/string")
 		return err
 	})

@@ -8,8 +8,8 @@ import (
 
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/fixture"
 	"github.com/causeway-sync/causeway/internal/sync/sweep"
+	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 )
@@ -137,7 +137,7 @@ func TestDoubtEndsWithItsDeadline(t *testing.T) {
 func TestSweepEndsSessionsThatAreUnsure(t *testing.T) {
 	t.Parallel()
 	const off = 2 * time.Hour
-	say := fixture.Say("hello")
+	say := syncfixture.Say("hello")
 	for name, steps := range map[string][]session.Action{
 		"idle time": {session.OpenSession{TTL: time.Hour}, say},
 		"deadline":  {session.OpenSession{}, say, session.SetExpiry{In: time.Hour}},
@@ -148,7 +148,7 @@ func TestSweepEndsSessionsThatAreUnsure(t *testing.T) {
 			s.setTime(began, wrong)
 			for _, do := range steps {
 				s.MustUpdate(func(tx session.Tx) error {
-					_, err := siteCommit{tx, s}.Write(session.Command{Space: fixture.Space, Session: "k", Do: do})
+					_, err := siteCommit{tx, s}.Write(session.Command{Space: syncfixture.Space, Session: "k", Do: do})
 					return err
 				})
 			}

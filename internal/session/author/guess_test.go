@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/fixture"
+	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 )
 
 // A retry tells whether its request is the stored one. After a redaction, only the author of the request may learn that.
@@ -13,7 +13,7 @@ func TestRetryConfirmsNoGuessOfAnotherSubject(t *testing.T) {
 	t.Parallel()
 	// outcome sends a guess under the key of Ann's PIN.
 	outcome := func(redacted bool, subject, guess string) string {
-		p := fixture.NewPeer(t, "till")
+		p := syncfixture.NewPeer(t, "till")
 		send := func(subject, pin string) (replayed bool, err error) {
 			do := session.Append{Messages: []session.Draft{{ID: "m", Role: "user", Content: []byte(pin)}}}
 			a, err := p.Write(session.Command{Session: "s", Subject: subject, Key: "key", Request: session.Digest{pin[0]}, Do: do})

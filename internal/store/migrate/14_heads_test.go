@@ -13,7 +13,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/enginetest"
 	"github.com/causeway-sync/causeway/internal/store/memstore"
-	"github.com/causeway-sync/causeway/internal/sync/fixture"
+	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 )
 
 var instruction = session.Append{Messages: []session.Draft{{ID: "m", Role: "system", Content: []byte(`"Be brief."`)}}}
@@ -72,11 +72,11 @@ func TestCompletedHeadHasRankAndSystemMessages(t *testing.T) {
 }
 
 // incompleteStore returns a store with sessions of the first release in two spaces.
-func incompleteStore(t *testing.T, sessions int) *fixture.Peer {
-	p := fixture.NewPeer(t, "edge-1")
+func incompleteStore(t *testing.T, sessions int) *syncfixture.Peer {
+	p := syncfixture.NewPeer(t, "edge-1")
 	p.MustUpdate(func(tx session.Tx) error {
 		for i := range sessions {
-			space, id := []string{fixture.Space, "mall"}[i%2], fmt.Sprint("s", i)
+			space, id := []string{syncfixture.Space, "mall"}[i%2], fmt.Sprint("s", i)
 			open := session.OpenSession{Context: []byte(`{"y":1}`), Labels: map[string]string{"user": id}}
 			for _, do := range []session.Action{open, instruction} {
 				if _, err := p.Rep.Write(tx, p.Moment(), session.Command{Space: space, Session: id, Do: do}); err != nil {
@@ -139,14 +139,14 @@ func TestDamageLeavesNoIncompleteHead(t *testing.T) {
 	t.Parallel()
 	p := incompleteStore(t, 6)
 	random := rand.New(rand.NewPCG(1, 2))
-	if !p.Disk.Rot(session.HeadKey(fixture.Space, "s0"), random) || !p.Disk.Rot(session.LogKey(fixture.Space, "s2", 1), random) {
+	if !p.Disk.Rot(session.HeadKey(syncfixture.Space, "s0"), random) || !p.Disk.Rot(session.LogKey(syncfixture.Space, "s2", 1), random) {
 		t.Fatal("nothing was damaged")
 	}
 	if err := AtStart(p.Disk.Update, false); err != nil {
 		t.Fatal(err)
 	}
 	p.MustView(func(r session.Reader) error {
-		for _, s := range []sessionID{{"mall", "s1"}, {fixture.Space, "s2"}, {fixture.Space, "s4"}} {
+		for _, s := range []sessionID{{"mall", "s1"}, {syncfixture.Space, "s2"}, {syncfixture.Space, "s4"}} {
 			if m, err := session.HeadAt(r, s.space, s.id); err != nil || m.Incomplete {
 				t.Errorf("%v has the head %+v, %v", s, m, err)
 			}

@@ -5,15 +5,15 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/fixture"
 	"github.com/causeway-sync/causeway/internal/sync/sweep"
 	"github.com/causeway-sync/causeway/internal/sync/syncconfig"
+	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 )
 
 func TestSessionsWithValuesGetNotices(t *testing.T) {
 	t.Parallel()
 	for mark, want := range map[string]int{"": 1, "shop\x00a": 1, allNoted: 0} {
-		p := fixture.NewPeer(t, "core-1")
+		p := syncfixture.NewPeer(t, "core-1")
 		p.Must("context", session.OpenSession{Context: []byte(`{"a":0}`)})
 		p.Talk("messages", 2)
 		p.MustUpdate(func(tx session.Tx) error { return tx.Put(replacedKey, []byte(mark)) })

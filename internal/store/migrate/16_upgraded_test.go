@@ -4,15 +4,15 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/fixture"
 	"github.com/causeway-sync/causeway/internal/sync/freeing"
+	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 )
 
 // Only a store that had ops before its first start counts as upgraded.
 func TestOnlyAnEarlierStoreIsMarked(t *testing.T) {
 	t.Parallel()
 	for _, earlier := range []bool{false, true} {
-		p := fixture.NewPeer(t, "core-1")
+		p := syncfixture.NewPeer(t, "core-1")
 		if earlier {
 			p.Must("old", session.OpenSession{})
 		}

@@ -4,15 +4,15 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/fixture"
+	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 )
 
 // An upgrade finds the retries that an earlier release merged as writes of their own, except those of messages.
 func TestRetriedOps(t *testing.T) {
 	t.Parallel()
-	a, z := fixture.NewPeer(t, "a"), fixture.NewPeer(t, "z")
-	for _, p := range []*fixture.Peer{a, z} {
-		for id, do := range map[string]session.Action{"messages": fixture.Say("hi"), "context": session.PatchContext{Patch: []byte(`{"a":1}`)}} {
+	a, z := syncfixture.NewPeer(t, "a"), syncfixture.NewPeer(t, "z")
+	for _, p := range []*syncfixture.Peer{a, z} {
+		for id, do := range map[string]session.Action{"messages": syncfixture.Say("hi"), "context": session.PatchContext{Patch: []byte(`{"a":1}`)}} {
 			p.Must(id, session.OpenSession{Context: []byte(`{"a":0}`)})
 			if _, err := p.Write(session.Command{Session: id, Key: "k", Do: do}); err != nil {
 				t.Fatal(err)
@@ -22,7 +22,7 @@ func TestRetriedOps(t *testing.T) {
 	a.MustIngest(z.Frame(z.Feed(), 1, 4))
 	for id, want := range map[string]int{"messages": 0, "context": 1} {
 		a.MustView(func(r session.Reader) error {
-			due, err := RetriedOps(r, fixture.Space, id)
+			due, err := RetriedOps(r, syncfixture.Space, id)
 			if len(due) != want || want > 0 && due[0].Origin != z.Feed().Origin {
 				t.Errorf("session %s has the retries %v, want %d of the second node", id, due, want)
 			}

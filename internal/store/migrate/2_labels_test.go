@@ -9,18 +9,18 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/fixture"
 	"github.com/causeway-sync/causeway/internal/sync/writes"
+	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 )
 
 // TestLabelling: a store that an earlier version wrote has the list of labels after some transactions, none of
 // which is large, however many sessions there are.
 func TestLabelling(t *testing.T) {
 	t.Parallel()
-	p := fixture.NewPeer(t, "edge-1")
+	p := syncfixture.NewPeer(t, "edge-1")
 	const sessions = 900
 	for i := range sessions {
-		cmd := session.Command{Space: []string{fixture.Space, "mall"}[i%2], Session: fmt.Sprint("s", i),
+		cmd := session.Command{Space: []string{syncfixture.Space, "mall"}[i%2], Session: fmt.Sprint("s", i),
 			Do: session.OpenSession{Labels: map[string]string{"customer": fmt.Sprint(i), "shop": "1"}}}
 		p.WallTime++
 		p.MustUpdate(func(tx session.Tx) error {

@@ -7,7 +7,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/memstore"
 	"github.com/causeway-sync/causeway/internal/sync/arbiter"
-	"github.com/causeway-sync/causeway/internal/sync/fixture"
+	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -38,7 +38,7 @@ func (h *emptySlots) TakeSlot(_ string, _ []byte, _ uint64, then func(bool)) {
 // The store decides before the slot does, and a core node that cannot decide gives no answer.
 func TestArbiter(t *testing.T) {
 	t.Parallel()
-	w := fixture.NewPeer(t, "core-1")
+	w := syncfixture.NewPeer(t, "core-1")
 	w.Must("a", session.OpenSession{})
 	first := w.Must("a", session.ClaimTool{Tool: "pay", By: "first"})
 	for _, c := range []struct {
@@ -57,7 +57,7 @@ func TestArbiter(t *testing.T) {
 		c.host.Mem = w.Disk
 		var told protocol.ClaimTold
 		var failed error
-		ask := protocol.ClaimAsk{Node: "edge-1", Space: fixture.Space, Session: "a", Key: c.key, By: "second"}
+		ask := protocol.ClaimAsk{Node: "edge-1", Space: syncfixture.Space, Session: "a", Key: c.key, By: "second"}
 		arbiter.Arbiter{Host: &c.host, Node: "core-1"}.Decide(ask, func(answer *protocol.ClaimTold, err error) {
 			if failed = err; answer != nil {
 				told = *answer

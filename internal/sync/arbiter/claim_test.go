@@ -9,7 +9,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/arbiter"
-	"github.com/causeway-sync/causeway/internal/sync/fixture"
+	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -103,8 +103,8 @@ func TestOneExecutorGetsTheSlot(t *testing.T) {
 
 func TestJudgeClaimByLedger(t *testing.T) {
 	t.Parallel()
-	p := fixture.NewPeer(t, "core-1")
-	ask := protocol.ClaimAsk{Node: "edge-1", Space: fixture.Space, Session: "s", Key: "m:0", By: "y"}
+	p := syncfixture.NewPeer(t, "core-1")
+	ask := protocol.ClaimAsk{Node: "edge-1", Space: syncfixture.Space, Session: "s", Key: "m:0", By: "y"}
 	judge := func(ask protocol.ClaimAsk) (told *protocol.ClaimTold, over string) {
 		p.MustView(func(r session.Reader) (err error) {
 			told, over, err = arbiter.JudgeClaim(r, ask)

@@ -6,7 +6,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/arbiter"
-	"github.com/causeway-sync/causeway/internal/sync/fixture"
+	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -14,7 +14,7 @@ import (
 // hub is a core node with slots that never expire. It implements [arbiter.Host].
 type hub struct {
 	t        *testing.T
-	peer     *fixture.Peer
+	peer     *syncfixture.Peer
 	now      uint64
 	barred   string
 	slots    map[string][]byte
@@ -24,7 +24,7 @@ type hub struct {
 
 func newHub(t *testing.T) *hub {
 	t.Helper()
-	return &hub{t: t, peer: fixture.NewPeer(t, "core-1"), now: 1000, slots: map[string][]byte{}, seqs: map[string]uint64{},
+	return &hub{t: t, peer: syncfixture.NewPeer(t, "core-1"), now: 1000, slots: map[string][]byte{}, seqs: map[string]uint64{},
 		reminded: map[string]protocol.ClaimAsk{}}
 }
 
@@ -68,10 +68,10 @@ func (h *hub) mustWait(ask protocol.ClaimAsk, edge string) {
 type shop struct {
 	*hub
 	name string
-	own  *fixture.Peer
+	own  *syncfixture.Peer
 }
 
-func (h *hub) shop(name string) *shop { return &shop{h, name, fixture.NewPeer(h.t, name)} }
+func (h *hub) shop(name string) *shop { return &shop{h, name, syncfixture.NewPeer(h.t, name)} }
 
 func (s *shop) View(read func(session.Reader) error) error { return s.own.Disk.View(read) }
 func (s *shop) Update(do func(session.Tx) error) error     { return s.own.Disk.Update(do) }
@@ -86,7 +86,7 @@ func (s *shop) AskClaim(ask protocol.ClaimAsk) *protocol.ClaimTold {
 
 func (s *shop) settle(writes bool) {
 	s.t.Helper()
-	if _, err := (arbiter.Edge{Host: s, Node: s.name}).Settle(fixture.Space, writes, false); err != nil {
+	if _, err := (arbiter.Edge{Host: s, Node: s.name}).Settle(syncfixture.Space, writes, false); err != nil {
 		s.t.Fatal(err)
 	}
 }
@@ -113,7 +113,7 @@ func (s *shop) mustDecide(ask protocol.ClaimAsk, want bool) {
 }
 
 func claimOf(node, key string) protocol.ClaimAsk {
-	return protocol.ClaimAsk{Node: node, Space: fixture.Space, Session: "a", Key: key, By: "agent-" + node, Strict: true}
+	return protocol.ClaimAsk{Node: node, Space: syncfixture.Space, Session: "a", Key: key, By: "agent-" + node, Strict: true}
 }
 
 func TestCoreNeedsTheConsentOfTheOwner(t *testing.T) {

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/sync/backlog"
-	"github.com/causeway-sync/causeway/internal/sync/fixture"
+	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -12,9 +12,9 @@ import (
 func TestAcks(t *testing.T) {
 	t.Parallel()
 	var a backlog.Acks
-	f := protocol.Feed{Space: fixture.Space, Origin: "edge-1~a"}
+	f := protocol.Feed{Space: syncfixture.Space, Origin: "edge-1~a"}
 	holds := func(origin vclock.Origin, seq vclock.Seq) bool {
-		return a.Holds("edge-1", fixture.Space, vclock.Dot{Origin: origin, Seq: seq})
+		return a.Holds("edge-1", syncfixture.Space, vclock.Dot{Origin: origin, Seq: seq})
 	}
 	if holds("edge-1~a", 1) || !holds("edge-2~a", 9) {
 		t.Error("Holds at the start: want only what others wrote")

@@ -4,13 +4,13 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/fixture"
+	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
 func TestSpaceFollowerGetsTheQuestionFirst(t *testing.T) {
 	t.Parallel()
-	asker, reader := fixture.AnsweredElsewhere(t)
+	asker, reader := syncfixture.AnsweredElsewhere(t)
 	reader.Must("local", session.OpenSession{})
 	var cursor vclock.Vector
 	if told := reader.Follow(&cursor); told != "open open" {
@@ -24,11 +24,11 @@ func TestSpaceFollowerGetsTheQuestionFirst(t *testing.T) {
 
 func TestSpaceFollowerGetsARetryOnce(t *testing.T) {
 	t.Parallel()
-	a, z := fixture.NewPeer(t, "a"), fixture.NewPeer(t, "z")
-	for _, p := range []*fixture.Peer{a, z} {
+	a, z := syncfixture.NewPeer(t, "a"), syncfixture.NewPeer(t, "z")
+	for _, p := range []*syncfixture.Peer{a, z} {
 		for _, cmd := range []session.Command{
 			{Session: "s", Key: "1", Do: session.OpenSession{}},
-			{Session: "s", Key: "2", Do: fixture.Say("pay")},
+			{Session: "s", Key: "2", Do: syncfixture.Say("pay")},
 			{Session: "gone", Do: session.OpenSession{}},
 			{Session: "gone", Key: "3", Do: session.EraseSession{}},
 		} {

@@ -5,15 +5,15 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/clusterid"
-	"github.com/causeway-sync/causeway/internal/sync/fixture"
+	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 )
 
 func TestIDFromFeedIsKnownToHoldersOfTheFeed(t *testing.T) {
 	holder, _, _ := usedStore(t)
-	stranger, empty := fixture.NewPeer(t, "other"), fixture.NewPeer(t, "core")
+	stranger, empty := syncfixture.NewPeer(t, "other"), syncfixture.NewPeer(t, "core")
 	stranger.Must("talk", session.OpenSession{})
-	ids := map[*fixture.Peer]string{}
-	for _, store := range []*fixture.Peer{holder, stranger, empty} {
+	ids := map[*syncfixture.Peer]string{}
+	for _, store := range []*syncfixture.Peer{holder, stranger, empty} {
 		store.MustView(func(r session.Reader) (err error) {
 			ids[store], err = clusterid.FromFeed(r)
 			return err
@@ -22,7 +22,7 @@ func TestIDFromFeedIsKnownToHoldersOfTheFeed(t *testing.T) {
 	if ids[empty] != "" {
 		t.Errorf("an empty store gives the id %q", ids[empty])
 	}
-	for store, want := range map[*fixture.Peer]bool{holder: true, stranger: false, empty: false} {
+	for store, want := range map[*syncfixture.Peer]bool{holder: true, stranger: false, empty: false} {
 		store.MustView(func(r session.Reader) error {
 			got, err := ours.With(ids[holder]).NameFeedOf(r)
 			if got != want {

@@ -7,15 +7,15 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/clusterid"
-	"github.com/causeway-sync/causeway/internal/sync/fixture"
+	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
 var ours, theirs = clusterid.IDs{clusterid.From([32]byte{1})}, clusterid.IDs{clusterid.From([32]byte{2})}
 
 // usedStore returns a store with ops, the proofs of its feed, and those of a feed that it lacks.
-func usedStore(t *testing.T) (store *fixture.Peer, held, lacking []clusterid.Proof) {
-	store = fixture.NewPeer(t, "till")
+func usedStore(t *testing.T) (store *syncfixture.Peer, held, lacking []clusterid.Proof) {
+	store = syncfixture.NewPeer(t, "till")
 	store.Must("talk", session.OpenSession{})
 	other := protocol.Feed{Space: store.Feed().Space, Origin: "till~zzzzzzzz"}
 	return store, clusterid.ProofsOf([]protocol.Feed{store.Feed()}), clusterid.ProofsOf([]protocol.Feed{other})
@@ -23,10 +23,10 @@ func usedStore(t *testing.T) (store *fixture.Peer, held, lacking []clusterid.Pro
 
 func TestCoreAdmits(t *testing.T) {
 	used, held, lacking := usedStore(t)
-	empty := fixture.NewPeer(t, "core")
+	empty := syncfixture.NewPeer(t, "core")
 	unnamed := clusterid.Hello{Node: "till", Proofs: lacking}
 	for name, c := range map[string]struct {
-		store *fixture.Peer
+		store *syncfixture.Peer
 		ids   clusterid.IDs
 		hello clusterid.Hello
 		want  bool

@@ -6,16 +6,16 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/fixture"
+	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 )
 
 // sharedSpace gives a core store in whose space so many edges have written, and the attach of one that has it all.
-func sharedSpace(t *testing.T, edges int) (*fixture.Peer, protocol.Attach) {
-	core, shown := fixture.NewPeer(t, "core-1"), protocol.SpaceHeads{Space: fixture.Space}
+func sharedSpace(t *testing.T, edges int) (*syncfixture.Peer, protocol.Attach) {
+	core, shown := syncfixture.NewPeer(t, "core-1"), protocol.SpaceHeads{Space: syncfixture.Space}
 	for i := range edges {
-		e := fixture.NewPeer(t, fmt.Sprintf("edge-%03d", i))
+		e := syncfixture.NewPeer(t, fmt.Sprintf("edge-%03d", i))
 		e.Talk(fmt.Sprint("s", i), 3)
 		f := e.Frame(e.Feed(), 1, 9)
 		core.MustIngest(f)
@@ -25,10 +25,10 @@ func sharedSpace(t *testing.T, edges int) (*fixture.Peer, protocol.Attach) {
 }
 
 // attachAgain answers with what k remembers, compares that with an answer from the store alone, and counts its reads.
-func attachAgain(t *testing.T, core *fixture.Peer, k *Reads, ask protocol.Attach) (records int) {
+func attachAgain(t *testing.T, core *syncfixture.Peer, k *Reads, ask protocol.Attach) (records int) {
 	t.Helper()
 	core.MustUpdate(func(tx session.Tx) error {
-		m := &fixture.Metered{Tx: tx}
+		m := &syncfixture.Metered{Tx: tx}
 		got, damage, err := k.AttachAsked(m, ask, true)
 		want, _, _ := AttachAsked(tx, ask, true)
 		if !reflect.DeepEqual(got, want) || damage != nil {
@@ -63,7 +63,7 @@ func TestAttachAfterChange(t *testing.T) {
 	attachAgain(t, core, &k, ask)
 
 	behind := &ask.Spaces[0].Feeds[3]
-	cut := protocol.Feed{Space: fixture.Space, Origin: behind.Origin}
+	cut := protocol.Feed{Space: syncfixture.Space, Origin: behind.Origin}
 	behind.Head = core.Frame(cut, 1, 3).Head()
 	core.MustUpdate(func(tx session.Tx) error {
 		_, err := replica.GiveWay(tx, cut, 2)

@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/fixture"
 	"github.com/causeway-sync/causeway/internal/sync/origins"
+	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -17,7 +17,7 @@ import (
 // deliveries is the host of a [Delivery] over a store in memory.
 type deliveries struct {
 	Host
-	stub *fixture.Host
+	stub *syncfixture.Host
 	told []protocol.CoreInput // to the machine
 	sent []protocol.Message
 
@@ -68,10 +68,10 @@ func (d *deliveries) Stepped(in protocol.CoreInput, _ *protocol.CoreOutput, err 
 // A start tells the machine of no head. Receipts, gaps and forks go by the store.
 func TestHeadsComeFromTheStore(t *testing.T) {
 	t.Parallel()
-	host := &deliveries{stub: fixture.NewHost(t, "core-1")}
-	host.stub.Open(fixture.Space, "s1")
+	host := &deliveries{stub: syncfixture.NewHost(t, "core-1")}
+	host.stub.Open(syncfixture.Space, "s1")
 	held := host.stub.Changes.Take()[0]
-	forked := protocol.NewFrame(protocol.Feed{Space: fixture.Space, Origin: "edge-1~a"}, protocol.Head{}, [][]byte{[]byte("x")})
+	forked := protocol.NewFrame(protocol.Feed{Space: syncfixture.Space, Origin: "edge-1~a"}, protocol.Head{}, [][]byte{[]byte("x")})
 	host.stub.MustUpdate(func(tx session.Tx) error { return origins.KeepEvidence(tx, &forked) })
 	cfg := protocol.DefaultCoreConfig()
 	cfg.Node, cfg.Cluster, cfg.Incarnation = "core-1", "main", "i1"
@@ -104,7 +104,7 @@ func TestHeadsComeFromTheStore(t *testing.T) {
 // first and with the number of the second. Another process of that name has its own answer.
 func TestAsksAgain(t *testing.T) {
 	t.Parallel()
-	host := &deliveries{stub: fixture.NewHost(t, "core-1")}
+	host := &deliveries{stub: syncfixture.NewHost(t, "core-1")}
 	cfg := protocol.DefaultCoreConfig()
 	cfg.Node, cfg.Cluster, cfg.Incarnation = "core-1", "main", "i1"
 	d, err := New(host, cfg, 0, rand.New(rand.NewPCG(1, 2)))

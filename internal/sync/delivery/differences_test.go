@@ -7,18 +7,18 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/feedheads"
-	"github.com/causeway-sync/causeway/internal/sync/fixture"
+	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
 // rebase makes the latest checkpoint of the space the store's baseline.
-func rebase(p *fixture.Peer) {
+func rebase(p *syncfixture.Peer) {
 	p.T.Helper()
 	err := p.Disk.Update(func(tx session.Tx) error {
-		c, damage, err := feedheads.NextBaseline(tx, fixture.Space)
+		c, damage, err := feedheads.NextBaseline(tx, syncfixture.Space)
 		if damage == nil && err == nil {
-			_, err = feedheads.Rebase(tx, fixture.Space, c, p.ID.Node, false)
+			_, err = feedheads.Rebase(tx, syncfixture.Space, c, p.ID.Node, false)
 		}
 		return errors.Join(damage, err)
 	})
@@ -38,9 +38,9 @@ func vectorOf(heads []protocol.OriginHead) vclock.Vector {
 // With one baseline at both sides a core store looks at a few feeds, and both sides learn what whole lists would tell.
 func TestOnlyDifferencesAreCompared(t *testing.T) {
 	t.Parallel()
-	core, edge := fixture.NewPeer(t, "core"), fixture.NewPeer(t, "till")
-	grows, lags, lost := fixture.NewPeer(t, "grows"), fixture.NewPeer(t, "lags"), fixture.NewPeer(t, "lost")
-	for _, p := range []*fixture.Peer{grows, lags, lost} {
+	core, edge := syncfixture.NewPeer(t, "core"), syncfixture.NewPeer(t, "till")
+	grows, lags, lost := syncfixture.NewPeer(t, "grows"), syncfixture.NewPeer(t, "lags"), syncfixture.NewPeer(t, "lost")
+	for _, p := range []*syncfixture.Peer{grows, lags, lost} {
 		p.Talk(p.ID.Node, 2)
 		core.TakeAll(p)
 	}
@@ -69,12 +69,12 @@ func TestOnlyDifferencesAreCompared(t *testing.T) {
 		t.Errorf("the edge reads %d states, want the %d of whole lists", len(states), len(whole.Held[0].Feeds))
 	}
 	core.MustView(func(r session.Reader) error {
-		m := protocol.ReadMissing{Space: fixture.Space, After: vectorOf(in.Attach.Spaces[0].Feeds), Baseline: in.Held[0].Checkpoint}
+		m := protocol.ReadMissing{Space: syncfixture.Space, After: vectorOf(in.Attach.Spaces[0].Feeds), Baseline: in.Held[0].Checkpoint}
 		ok, damage, err := new(Reads).expand(r, &m)
 		if !ok || m.After.Compare(vectorOf(edge.Heads())) != vclock.Equal {
 			t.Errorf("a read begins behind %d feeds, %v; want exactly what the edge holds", m.After.Len(), ok)
 		}
-		if ok, _, _ := new(Reads).expand(r, &protocol.ReadMissing{Space: fixture.Space, Baseline: session.CheckpointID{9}}); ok {
+		if ok, _, _ := new(Reads).expand(r, &protocol.ReadMissing{Space: syncfixture.Space, Baseline: session.CheckpointID{9}}); ok {
 			t.Error("a read goes on without its baseline")
 		}
 		return errors.Join(damage, err)
@@ -84,7 +84,7 @@ func TestOnlyDifferencesAreCompared(t *testing.T) {
 // A node may have a checkpoint and lack one of its feeds. It must get that feed.
 func TestFeedOfTheBaselineIsLacking(t *testing.T) {
 	t.Parallel()
-	core, edge := fixture.NewPeer(t, "core"), fixture.NewPeer(t, "till")
+	core, edge := syncfixture.NewPeer(t, "core"), syncfixture.NewPeer(t, "till")
 	core.Restarts("till", 50)
 	edge.TakeAll(core)
 	core.Restarts("other", 1)

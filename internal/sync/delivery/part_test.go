@@ -9,7 +9,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/feedheads"
-	"github.com/causeway-sync/causeway/internal/sync/fixture"
+	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/limits"
 )
@@ -35,7 +35,7 @@ func (w withheld) Shares(_, space string) bool { return space != string(w) }
 // One step reads the spaces of one part, however many the store has. A node that knows no parts still gets all.
 func TestPartReadsOnlyItsSpaces(t *testing.T) {
 	t.Parallel()
-	core := fixture.NewHost(t, "core")
+	core := syncfixture.NewHost(t, "core")
 	for i := range 7 {
 		core.Open(fmt.Sprint("s", i), "x")
 	}
@@ -68,23 +68,23 @@ func TestPartReadsOnlyItsSpaces(t *testing.T) {
 // In a space that is divided, a checkpoint stands only for the feeds of the part, in the question and in its answer.
 func TestCheckpointWithinAPart(t *testing.T) {
 	t.Parallel()
-	core := fixture.NewPeer(t, "core")
+	core := syncfixture.NewPeer(t, "core")
 	core.Restarts("till", 60)
 	checkpoint(core)
 	all := core.Heads()
 	var c protocol.Checkpoint
 	core.MustView(func(r session.Reader) (err error) {
-		c, _, err = new(feedheads.CheckpointCache).Latest(r, fixture.Space, protocol.OpsOf(all))
+		c, _, err = new(feedheads.CheckpointCache).Latest(r, syncfixture.Space, protocol.OpsOf(all))
 		return err
 	})
-	part := protocol.Part{N: 2, From: protocol.Feed{Space: fixture.Space, Origin: all[20].Origin}, To: protocol.Feed{Space: fixture.Space, Origin: all[40].Origin}}
-	shown := protocol.SpaceHeads{Space: fixture.Space, Checkpoint: c.ID, Known: c.Known()}
+	part := protocol.Part{N: 2, From: protocol.Feed{Space: syncfixture.Space, Origin: all[20].Origin}, To: protocol.Feed{Space: syncfixture.Space, Origin: all[40].Origin}}
+	shown := protocol.SpaceHeads{Space: syncfixture.Space, Checkpoint: c.ID, Known: c.Known()}
 	in := readPart(t, core.Disk.View, new(Reads), protocol.Attach{Part: part, Spaces: []protocol.SpaceHeads{shown}}, true)
-	short := in.Short[fixture.Space]
+	short := in.Short[syncfixture.Space]
 	if !slices.Equal(in.Attach.Spaces[0].Feeds, all[20:40]) || len(short.Feeds) > 0 || short.Checkpoint != c.ID {
 		t.Fatalf("the question stands for %d feeds, and the answer lists %d; want 20 and none", len(in.Attach.Spaces[0].Feeds), len(short.Feeds))
 	}
-	if got := part.Checkpoint(fixture.Space, c).ExpandStates(short.Feeds); len(got) != 20 || !slices.Equal(got, in.Held[0].Feeds) {
+	if got := part.Checkpoint(syncfixture.Space, c).ExpandStates(short.Feeds); len(got) != 20 || !slices.Equal(got, in.Held[0].Feeds) {
 		t.Errorf("the answer stands for %d feeds, want the 20 of the part", len(got))
 	}
 }
@@ -92,7 +92,7 @@ func TestCheckpointWithinAPart(t *testing.T) {
 // After messages are gone from a stream, edges are asked what they hold only when the other core nodes were.
 func TestGreetingWaitsForThePeers(t *testing.T) {
 	t.Parallel()
-	host := &deliveries{stub: fixture.NewHost(t, "core-1"), asking: true}
+	host := &deliveries{stub: syncfixture.NewHost(t, "core-1"), asking: true}
 	cfg := protocol.DefaultCoreConfig()
 	cfg.Node, cfg.Cluster, cfg.Incarnation = "core-1", "main", "i1"
 	d, err := New(host, cfg, 0, rand.New(rand.NewPCG(1, 2)))

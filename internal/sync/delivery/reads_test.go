@@ -8,9 +8,9 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/digests"
-	"github.com/causeway-sync/causeway/internal/sync/fixture"
 	"github.com/causeway-sync/causeway/internal/sync/origins"
 	"github.com/causeway-sync/causeway/internal/sync/uplink"
+	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -18,8 +18,8 @@ import (
 // TestAttachOfFenced: evidence that another part of the node has kept counts too.
 func TestAttachOfFenced(t *testing.T) {
 	t.Parallel()
-	p := fixture.NewPeer(t, "core-1")
-	forked := protocol.NewFrame(protocol.Feed{Space: fixture.Space, Origin: "edge-1~a"}, protocol.Head{}, [][]byte{[]byte("x")})
+	p := syncfixture.NewPeer(t, "core-1")
+	forked := protocol.NewFrame(protocol.Feed{Space: syncfixture.Space, Origin: "edge-1~a"}, protocol.Head{}, [][]byte{[]byte("x")})
 	p.MustUpdate(func(tx session.Tx) error { return origins.KeepEvidence(tx, &forked) })
 	p.MustView(func(r session.Reader) error {
 		for origin, want := range map[vclock.Origin]bool{"edge-1~a": true, "edge-1~b": false} {
@@ -55,7 +55,7 @@ func TestExcuses(t *testing.T) {
 
 func TestAttachAsked(t *testing.T) {
 	t.Parallel()
-	p, e1, e2 := fixture.NewPeer(t, "core-1"), fixture.NewPeer(t, "edge-1"), fixture.NewPeer(t, "edge-2")
+	p, e1, e2 := syncfixture.NewPeer(t, "core-1"), syncfixture.NewPeer(t, "edge-1"), syncfixture.NewPeer(t, "edge-2")
 	e1.Talk("s", 3)
 	e2.Talk("t", 1)
 	first, second := e1.Frame(e1.Feed(), 1, 9), e2.Frame(e2.Feed(), 1, 9)
@@ -68,21 +68,21 @@ func TestAttachAsked(t *testing.T) {
 		})
 		return in
 	}
-	heads := protocol.SpaceHeads{Space: fixture.Space, Feeds: []protocol.OriginHead{
+	heads := protocol.SpaceHeads{Space: syncfixture.Space, Feeds: []protocol.OriginHead{
 		{Origin: e1.Rep.Origin(), Head: protocol.Head{Seq: 2}}, {Origin: "edge-9~a", Head: protocol.Head{Seq: 5}},
 	}}
 	chain, _ := first.ChainAt(2)
 	state := func(f *protocol.Frame, common protocol.Head) protocol.FeedState {
 		return protocol.FeedState{OriginHead: protocol.OriginHead{Origin: f.Origin, Head: f.Head()}, Common: common}
 	}
-	want := []protocol.SpaceState{{Space: fixture.Space, Feeds: []protocol.FeedState{
+	want := []protocol.SpaceState{{Space: syncfixture.Space, Feeds: []protocol.FeedState{
 		state(first, protocol.Head{Seq: 2, Chain: chain}), state(second, protocol.Head{}),
 	}}}
 	if got := asked(false, heads); !got.Ready || !reflect.DeepEqual(got.Held, want) {
 		t.Errorf("AttachAsked = %+v, want %+v", got.Held, want)
 	}
 	got := asked(true, protocol.SpaceHeads{Space: "zoo"}).Held
-	if len(got) != 2 || got[0].Space != fixture.Space || got[1].Space != "zoo" {
+	if len(got) != 2 || got[0].Space != syncfixture.Space || got[1].Space != "zoo" {
 		t.Errorf("AttachAsked for everything = %+v, want the spaces held and asked for", got)
 	}
 	p.Rot(e1.Feed(), 2) // the chain there cannot be told: as if nothing were common
@@ -94,12 +94,12 @@ func TestAttachAsked(t *testing.T) {
 
 func TestReadMissing(t *testing.T) {
 	t.Parallel()
-	p := fixture.NewPeer(t, "core-1")
+	p := syncfixture.NewPeer(t, "core-1")
 	p.Talk("s", 9)
 	f := p.Feed()
 	read := func(after vclock.Seq, ops int) (got Missed) {
 		p.MustView(func(r session.Reader) (err error) {
-			got, err = ReadMissing(r, protocol.ReadMissing{Attachment: 3, Space: fixture.Space, MaxOps: ops, MaxBytes: 1 << 20,
+			got, err = ReadMissing(r, protocol.ReadMissing{Attachment: 3, Space: syncfixture.Space, MaxOps: ops, MaxBytes: 1 << 20,
 				After: vclock.Of(vclock.Dot{Origin: f.Origin, Seq: after})})
 			return err
 		})
@@ -107,7 +107,7 @@ func TestReadMissing(t *testing.T) {
 	}
 	check := func(name string, got Missed, to vclock.Seq, more, damaged bool) {
 		t.Helper()
-		if got.Read.Attachment != 3 || got.Read.Space != fixture.Space || got.Read.Frames != len(got.Frames) ||
+		if got.Read.Attachment != 3 || got.Read.Space != syncfixture.Space || got.Read.Frames != len(got.Frames) ||
 			got.Read.Reached.At(f.Origin) != to || got.Read.More != more ||
 			errors.Is(got.Damage, session.ErrCorrupt) != damaged {
 			t.Errorf("%s: ReadMissing = %+v, %v, want up to %d, more %v, damage %v",
@@ -125,9 +125,9 @@ func TestReadMissing(t *testing.T) {
 }
 
 // inTurns gives a core node that has 50 ops of each of two edges, which came in turns.
-func inTurns(t *testing.T) (p, a, b *fixture.Peer) {
+func inTurns(t *testing.T) (p, a, b *syncfixture.Peer) {
 	t.Helper()
-	p, a, b = fixture.NewPeer(t, "core-1"), fixture.NewPeer(t, "edge-1"), fixture.NewPeer(t, "edge-2")
+	p, a, b = syncfixture.NewPeer(t, "core-1"), syncfixture.NewPeer(t, "edge-1"), syncfixture.NewPeer(t, "edge-2")
 	a.Talk("s", 49)
 	b.Talk("t", 49)
 	for n := range vclock.Seq(50) {
@@ -141,7 +141,7 @@ func TestReadMissingBoundsFrames(t *testing.T) {
 	t.Parallel()
 	p, a, b := inTurns(t)
 	p.MustView(func(r session.Reader) error {
-		got, err := ReadMissing(r, protocol.ReadMissing{Space: fixture.Space, MaxOps: 500, MaxBytes: 1 << 20})
+		got, err := ReadMissing(r, protocol.ReadMissing{Space: syncfixture.Space, MaxOps: 500, MaxBytes: 1 << 20})
 		n := vclock.Seq(protocol.MaxDeliverFrames / 2)
 		want := vclock.Of(vclock.Dot{Origin: a.Rep.Origin(), Seq: n}, vclock.Dot{Origin: b.Rep.Origin(), Seq: n})
 		if err != nil || got.Read.Frames != protocol.MaxDeliverFrames || !got.Read.More ||
@@ -155,7 +155,7 @@ func TestReadMissingBoundsFrames(t *testing.T) {
 
 func TestDeliverOf(t *testing.T) {
 	t.Parallel()
-	f := protocol.Feed{Space: fixture.Space, Origin: "edge-1~a"}
+	f := protocol.Feed{Space: syncfixture.Space, Origin: "edge-1~a"}
 	to := protocol.Delivery{Node: "edge-2", Attachment: 4, N: 9}
 	for bytes, want := range map[int]protocol.Compression{
 		protocol.CompressAbove: protocol.Plain, protocol.CompressAbove + 1: protocol.Zstd,
@@ -172,13 +172,13 @@ func TestDeliverOf(t *testing.T) {
 
 func TestChainsAndDigest(t *testing.T) {
 	t.Parallel()
-	p := fixture.NewPeer(t, "core-1")
+	p := syncfixture.NewPeer(t, "core-1")
 	p.Talk("s", 4)
 	frame, before := p.Frame(p.Feed(), 1, 9), p.Digest()
 	if before.Vector.At(p.Rep.Origin()) != 5 || before.Sum == (protocol.Sum{}) {
 		t.Errorf("Digest = %+v, want that of 5 ops", before)
 	}
-	p.Must("s", fixture.Say("more"))
+	p.Must("s", syncfixture.Say("more"))
 	if p.Digest().Sum == before.Sum {
 		t.Error("the digest does not tell states apart")
 	}
@@ -191,7 +191,7 @@ func TestChainsAndDigest(t *testing.T) {
 		if err != nil || !errors.Is(damage, session.ErrCorrupt) || !reflect.DeepEqual(got, want) {
 			t.Errorf("Chains = %+v, %v, %v, want %+v and the damage", got, damage, err, want)
 		}
-		d, damage, err := digests.Of(r, protocol.DigestAsk{Space: fixture.Space})
+		d, damage, err := digests.Of(r, protocol.DigestAsk{Space: syncfixture.Space})
 		if err != nil || !errors.Is(damage, session.ErrCorrupt) || d.Sum != (protocol.Sum{}) {
 			t.Errorf("Digest over damage: %+v, %v, %v, want the damage and no sum", d, damage, err)
 		}
@@ -227,7 +227,7 @@ func TestReadsKeepToMaxFrames(t *testing.T) {
 	var reads Reads
 	p.MustView(func(r session.Reader) error {
 		for _, c := range []struct{ most, want int }{{protocol.MaxDeliverOps, 100}, {0, protocol.MaxDeliverFrames}} {
-			got, err := reads.Missing(r, protocol.ReadMissing{Space: fixture.Space, MaxOps: 500, MaxBytes: 1 << 20, MaxFrames: c.most})
+			got, err := reads.Missing(r, protocol.ReadMissing{Space: syncfixture.Space, MaxOps: 500, MaxBytes: 1 << 20, MaxFrames: c.most})
 			if err != nil || len(got.Frames) != c.want {
 				t.Errorf("MaxFrames %d: %d frames, %v; want %d", c.most, len(got.Frames), err, c.want)
 			}

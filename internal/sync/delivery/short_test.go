@@ -8,26 +8,26 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/feedheads"
-	"github.com/causeway-sync/causeway/internal/sync/fixture"
 	"github.com/causeway-sync/causeway/internal/sync/health"
 	"github.com/causeway-sync/causeway/internal/sync/neighbours"
 	"github.com/causeway-sync/causeway/internal/sync/sweep"
+	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
 // attachTo gives the attach of a store as a core store takes it, and how many feeds it has listed.
-func attachTo(p *fixture.Peer, core *fixture.Peer) (in protocol.AttachAsked, listed int) {
+func attachTo(p *syncfixture.Peer, core *syncfixture.Peer) (in protocol.AttachAsked, listed int) {
 	p.T.Helper()
 	held := p.Heads()
 	var c protocol.Checkpoint
 	p.MustView(func(r session.Reader) (err error) {
-		c, _, err = new(feedheads.CheckpointCache).Latest(r, fixture.Space, protocol.OpsOf(held))
+		c, _, err = new(feedheads.CheckpointCache).Latest(r, syncfixture.Space, protocol.OpsOf(held))
 		return err
 	})
 	ask := protocol.Attach{Part: protocol.Part{N: 1}, Request: 1, Node: p.ID.Node, Instance: "i", Cluster: "main",
-		Spaces: []protocol.SpaceHeads{{Space: fixture.Space, Feeds: c.Shorten(held), Checkpoint: c.ID, Known: c.Known()}}}
-	fixture.Encode(p.T, ask)
+		Spaces: []protocol.SpaceHeads{{Space: syncfixture.Space, Feeds: c.Shorten(held), Checkpoint: c.ID, Known: c.Known()}}}
+	syncfixture.Encode(p.T, ask)
 	core.MustView(func(r session.Reader) error {
 		var damage, err error
 		in, damage, err = AttachAsked(r, ask, true)
@@ -37,11 +37,11 @@ func attachTo(p *fixture.Peer, core *fixture.Peer) (in protocol.AttachAsked, lis
 }
 
 // expand gives the short answer to an attach as the edge half gets it.
-func expand(p *fixture.Peer, in protocol.AttachAsked) (states []protocol.FeedState, ok bool) {
+func expand(p *syncfixture.Peer, in protocol.AttachAsked) (states []protocol.FeedState, ok bool) {
 	p.T.Helper()
 	p.MustView(func(r session.Reader) error {
-		short := in.Short[fixture.Space]
-		c, _, err := new(feedheads.CheckpointCache).First(r, fixture.Space, short.Checkpoint)
+		short := in.Short[syncfixture.Space]
+		c, _, err := new(feedheads.CheckpointCache).First(r, syncfixture.Space, short.Checkpoint)
 		states, ok = c.ExpandStates(short.Feeds), c.ID == short.Checkpoint
 		return err
 	})
@@ -51,7 +51,7 @@ func expand(p *fixture.Peer, in protocol.AttachAsked) (states []protocol.FeedSta
 // An attach and its answer list as many feeds with 500 origins as with 5,000, and stand for all of them.
 func TestEndedOriginsAreNotListed(t *testing.T) {
 	t.Parallel()
-	core, edge := fixture.NewPeer(t, "core"), fixture.NewPeer(t, "till")
+	core, edge := syncfixture.NewPeer(t, "core"), syncfixture.NewPeer(t, "till")
 	for _, more := range []int{500, 4500} {
 		core.Restarts("till", more)
 		checkpoint(core)
@@ -59,7 +59,7 @@ func TestEndedOriginsAreNotListed(t *testing.T) {
 		edge.Talk(fmt.Sprint("s", more), 1)
 		core.Restarts("other", 2)
 		in, listed := attachTo(edge, core)
-		if told := len(in.Short[fixture.Space].Feeds); listed > 2 || told > 4 {
+		if told := len(in.Short[syncfixture.Space].Feeds); listed > 2 || told > 4 {
 			t.Errorf("%d origins: the attach lists %d and the answer %d, want 2 and 4 at most", len(edge.Heads()), listed, told)
 		}
 		if !slices.Equal(in.Attach.Spaces[0].Feeds, edge.Heads()) {
@@ -68,7 +68,7 @@ func TestEndedOriginsAreNotListed(t *testing.T) {
 		if states, ok := expand(edge, in); !ok || !slices.Equal(states, in.Held[0].Feeds) {
 			t.Errorf("the edge reads %d states, %v; want the %d of the core", len(states), ok, len(in.Held[0].Feeds))
 		}
-		if _, ok := expand(fixture.NewPeer(t, "wiped"), in); ok {
+		if _, ok := expand(syncfixture.NewPeer(t, "wiped"), in); ok {
 			t.Error("a store without the checkpoint takes the answer")
 		}
 		edge.MustView(func(r session.Reader) error {
@@ -84,7 +84,7 @@ func TestEndedOriginsAreNotListed(t *testing.T) {
 // exactly what that store holds.
 func TestCoreWithoutTheCheckpoint(t *testing.T) {
 	t.Parallel()
-	core, restored, wiped, edge := fixture.NewPeer(t, "core"), fixture.NewPeer(t, "restored"), fixture.NewPeer(t, "wiped"), fixture.NewPeer(t, "till")
+	core, restored, wiped, edge := syncfixture.NewPeer(t, "core"), syncfixture.NewPeer(t, "restored"), syncfixture.NewPeer(t, "wiped"), syncfixture.NewPeer(t, "till")
 	core.Restarts("till", 200)
 	checkpoint(core)
 	restored.TakeAll(core)
@@ -92,7 +92,7 @@ func TestCoreWithoutTheCheckpoint(t *testing.T) {
 	checkpoint(core)
 	edge.TakeAll(core)
 	held := edge.Heads()
-	for least, other := range map[int]*fixture.Peer{200: restored, 0: wiped} {
+	for least, other := range map[int]*syncfixture.Peer{200: restored, 0: wiped} {
 		in, _ := attachTo(edge, other)
 		read := in.Attach.Spaces[0].Feeds
 		if len(read) < least || slices.ContainsFunc(read, func(h protocol.OriginHead) bool { return h.Seq > feedheads.HeadIn(held, h.Origin).Seq }) {
@@ -108,16 +108,16 @@ func TestCoreWithoutTheCheckpoint(t *testing.T) {
 // deliveries of its feed.
 func TestBaseWithOtherChains(t *testing.T) {
 	t.Parallel()
-	core, author := fixture.NewPeer(t, "core"), fixture.NewPeer(t, "till-2")
+	core, author := syncfixture.NewPeer(t, "core"), syncfixture.NewPeer(t, "till-2")
 	author.Talk("s", 3)
 	core.TakeAll(author)
 	base := session.Checkpoint{Held: vclock.Of(author.Dot(2)), Chains: [][32]byte{{1}}}
 	core.Must(session.CheckpointSession, base)
 	known := []session.CheckpointID{{9}, base.ID()}
 	core.MustView(func(r session.Reader) error {
-		in, _, err := AttachAsked(r, protocol.Attach{Part: protocol.Part{N: 1}, Node: "till", Spaces: []protocol.SpaceHeads{{Space: fixture.Space, Checkpoint: known[0], Known: known}}}, true)
-		if read := in.Attach.Spaces[0].Feeds; len(read) > 0 || in.Short[fixture.Space].Checkpoint != base.ID() {
-			t.Errorf("the node is taken to hold %v, by checkpoint %x", read, in.Short[fixture.Space].Checkpoint)
+		in, _, err := AttachAsked(r, protocol.Attach{Part: protocol.Part{N: 1}, Node: "till", Spaces: []protocol.SpaceHeads{{Space: syncfixture.Space, Checkpoint: known[0], Known: known}}}, true)
+		if read := in.Attach.Spaces[0].Feeds; len(read) > 0 || in.Short[syncfixture.Space].Checkpoint != base.ID() {
+			t.Errorf("the node is taken to hold %v, by checkpoint %x", read, in.Short[syncfixture.Space].Checkpoint)
 		}
 		return err
 	})
@@ -126,13 +126,13 @@ func TestBaseWithOtherChains(t *testing.T) {
 // The answer has all feeds of a space that the node has left: it would send up those that are missing there.
 func TestAnswerAboutALeftSpace(t *testing.T) {
 	t.Parallel()
-	core := fixture.NewPeer(t, "core")
+	core := syncfixture.NewPeer(t, "core")
 	core.Restarts("other", protocol.MaxFeedsPerAttach+10)
 	checkpoint(core)
 	core.MustView(func(r session.Reader) error {
-		in, _, err := AttachAsked(r, protocol.Attach{Part: protocol.Part{N: 1}, Node: "till", Spaces: []protocol.SpaceHeads{{Space: fixture.Space, Left: true}}}, true)
+		in, _, err := AttachAsked(r, protocol.Attach{Part: protocol.Part{N: 1}, Node: "till", Spaces: []protocol.SpaceHeads{{Space: syncfixture.Space, Left: true}}}, true)
 		if len(in.Short) > 0 {
-			t.Errorf("%d of %d feeds are told", len(in.Short[fixture.Space].Feeds), len(in.Held[0].Feeds))
+			t.Errorf("%d of %d feeds are told", len(in.Short[syncfixture.Space].Feeds), len(in.Held[0].Feeds))
 		}
 		return err
 	})
@@ -141,24 +141,24 @@ func TestAnswerAboutALeftSpace(t *testing.T) {
 // A checkpoint may name what cannot be a feed. An attach that names it is one that the core half takes.
 func TestCheckpointOfImpossibleFeeds(t *testing.T) {
 	t.Parallel()
-	core := fixture.NewPeer(t, "core")
+	core := syncfixture.NewPeer(t, "core")
 	x := session.Checkpoint{Held: vclock.Of(vclock.Dot{Origin: "no name", Seq: 1}, vclock.Dot{Origin: "till~1", Seq: protocol.MaxSeq + 1})}
 	core.Must(session.CheckpointSession, x)
 	core.MustView(func(r session.Reader) error {
 		in, _, err := AttachAsked(r, protocol.Attach{Part: protocol.Part{N: 1}, Request: 1, Node: "till", Instance: "i", Cluster: "main",
-			Spaces: []protocol.SpaceHeads{{Space: fixture.Space, Checkpoint: x.ID()}}}, true)
-		fixture.Encode(t, in.Attach)
+			Spaces: []protocol.SpaceHeads{{Space: syncfixture.Space, Checkpoint: x.ID()}}}, true)
+		syncfixture.Encode(t, in.Attach)
 		return err
 	})
 }
 
 // checkpoint writes the checkpoints of the space until none is due, as a core node does.
-func checkpoint(p *fixture.Peer) {
+func checkpoint(p *syncfixture.Peer) {
 	p.T.Helper()
 	for {
 		var due []session.Command
 		p.MustView(func(r session.Reader) (err error) {
-			due, err = sweep.Checkpoints(r, p.ID.Node, sweep.Changed{Space: fixture.Space}, session.WideVersion, p.WallTime)
+			due, err = sweep.Checkpoints(r, p.ID.Node, sweep.Changed{Space: syncfixture.Space}, session.WideVersion, p.WallTime)
 			return err
 		})
 		if len(due) == 0 {

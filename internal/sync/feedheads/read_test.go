@@ -9,8 +9,8 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/feedheads"
-	"github.com/causeway-sync/causeway/internal/sync/fixture"
 	"github.com/causeway-sync/causeway/internal/sync/uplink"
+	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -18,7 +18,7 @@ import (
 // as after a fork that was taken out.
 func TestEdgeStart(t *testing.T) {
 	t.Parallel()
-	p, other := fixture.NewPeer(t, "edge-1"), fixture.NewPeer(t, "edge-2")
+	p, other := syncfixture.NewPeer(t, "edge-1"), syncfixture.NewPeer(t, "edge-2")
 	p.Talk("s", 2)
 	other.Talk("t", 0)
 	p.MustIngest(other.Frame(other.Feed(), 1, 9))
@@ -39,7 +39,7 @@ func TestEdgeStart(t *testing.T) {
 				t.Errorf("EdgeStartOf(%s) = %+v, %v, want the first feed begun at %d", node, got, err, began)
 			}
 		}
-		gone := protocol.Feed{Space: fixture.Space, Origin: "edge-9~x"}
+		gone := protocol.Feed{Space: syncfixture.Space, Origin: "edge-9~x"}
 		heads, _, _, err := feedheads.EdgeHeads(r, []protocol.Feed{gone, p.Feed()})
 		if want[0].Released, want[0].Began = 0, 0; err != nil || !reflect.DeepEqual(heads, want[:1]) {
 			t.Errorf("EdgeHeads = %+v, %v, want %+v", heads, err, want[:1])
@@ -51,7 +51,7 @@ func TestEdgeStart(t *testing.T) {
 // TestEdgeHeadsOverDamage: the heads that can be read are told, the others later.
 func TestEdgeHeadsOverDamage(t *testing.T) {
 	t.Parallel()
-	p, other := fixture.NewPeer(t, "edge-1"), fixture.NewPeer(t, "edge-2")
+	p, other := syncfixture.NewPeer(t, "edge-1"), syncfixture.NewPeer(t, "edge-2")
 	p.Talk("s", 1)
 	other.Talk("t", 1)
 	p.MustIngest(other.Frame(other.Feed(), 1, 9))

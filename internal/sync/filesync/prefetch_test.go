@@ -13,13 +13,13 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/format/large"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/fixture"
+	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
 // fileSite is an edge with a Prefetch, and the files of its core, in virtual time. A part takes 10 ms.
 type fileSite struct {
-	*fixture.Host
+	*syncfixture.Host
 	p       *Prefetch
 	history time.Duration
 	cache   int64
@@ -35,7 +35,7 @@ type fileSite struct {
 }
 
 func newFileSite(t *testing.T) *fileSite {
-	s := &fileSite{Host: fixture.NewHost(t, "edge-1"), cache: 1 << 40, core: map[protocol.File][]byte{}, parts: map[protocol.File][]byte{},
+	s := &fileSite{Host: syncfixture.NewHost(t, "edge-1"), cache: 1 << 40, core: map[protocol.File][]byte{}, parts: map[protocol.File][]byte{},
 		used: map[protocol.File]uint64{}, evicted: map[protocol.File]bool{}}
 	s.restart()
 	return s
@@ -141,7 +141,7 @@ func (s *fileSite) pack(id, json string) []byte {
 	packer, text := large.Packer{}, []byte(json)
 	packer.Fit(400, large.Part{JSON: &text})
 	for name, parts := range packer.Files {
-		s.core[protocol.File{Space: fixture.Space, Session: id, ID: name}] = bytes.Join(parts, nil)
+		s.core[protocol.File{Space: syncfixture.Space, Session: id, ID: name}] = bytes.Join(parts, nil)
 	}
 	return text
 }
@@ -152,19 +152,19 @@ func (s *fileSite) value(id string, size int) []byte {
 
 // photo stores a file at the core, and returns a content that shows it.
 func (s *fileSite) photo(id string, size int) []byte {
-	f := protocol.File{Space: fixture.Space, Session: id, ID: fmt.Sprintf("sha256-%064d", size)}
+	f := protocol.File{Space: syncfixture.Space, Session: id, ID: fmt.Sprintf("sha256-%064d", size)}
 	s.core[f] = make([]byte, size)
 	return fmt.Appendf(nil, `[{"type":"file","file":{"file_id":%q}}]`, f.ID)
 }
 
 func (s *fileSite) change(id string, what session.Action) {
-	s.Do(fixture.Space, id, what)
-	s.p.Changed(fixture.Space, id)
+	s.Do(syncfixture.Space, id, what)
+	s.p.Changed(syncfixture.Space, id)
 }
 
 // begin opens a session with the message m.
 func (s *fileSite) begin(id string, content []byte) {
-	s.Open(fixture.Space, id)
+	s.Open(syncfixture.Space, id)
 	s.change(id, appendOf("m", content))
 }
 
@@ -184,9 +184,9 @@ func TestPrefetchCountsAFileFromItsCommitOn(t *testing.T) {
 	t.Parallel()
 	s := newFileSite(t)
 	s.behind = true
-	s.Open(fixture.Space, "a")
+	s.Open(syncfixture.Space, "a")
 	for i := range 60 {
-		s.Do(fixture.Space, "a", appendOf("", s.value("a", 1000+i)))
+		s.Do(syncfixture.Space, "a", appendOf("", s.value("a", 1000+i)))
 		s.run(10 * time.Millisecond)
 		s.want(i+1, 0, "")
 	}

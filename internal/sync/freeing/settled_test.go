@@ -6,15 +6,15 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/fixture"
 	"github.com/causeway-sync/causeway/internal/sync/health"
+	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
 func TestSettling(t *testing.T) {
 	t.Parallel()
-	office, other, edge := fixture.NewPeer(t, "office"), fixture.NewPeer(t, "other"), fixture.NewPeer(t, "till")
+	office, other, edge := syncfixture.NewPeer(t, "office"), syncfixture.NewPeer(t, "other"), syncfixture.NewPeer(t, "till")
 	other.Must("thread", session.OpenSession{})
 	office.TakeAll(other)
 	office.Must("thread", session.PatchLabels{Set: map[string]string{"k": "v"}})

@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/fixture"
 	"github.com/causeway-sync/causeway/internal/sync/guests"
 	"github.com/causeway-sync/causeway/internal/sync/repair"
+	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -407,7 +407,7 @@ func TestGuestsAtRandom(t *testing.T) {
 // of a copy without a record the latest activity counts.
 func TestGuestRecords(t *testing.T) {
 	t.Parallel()
-	p := fixture.NewPeer(t, "edge-1")
+	p := syncfixture.NewPeer(t, "edge-1")
 	i := newInn(t)
 	i.grant()
 	i.enter("mall")
@@ -455,7 +455,7 @@ func TestGuestRecords(t *testing.T) {
 		if !slices.Equal(got, want[:1]) {
 			t.Errorf("after damage GuestsKept = %v, want %v", got, want[:1])
 		}
-		for name, want := range map[string]uint64{"kiosk": want[0].Seen, "mall": 0, fixture.Space: p.WallTime / 16_000 * 16_000} {
+		for name, want := range map[string]uint64{"kiosk": want[0].Seen, "mall": 0, syncfixture.Space: p.WallTime / 16_000 * 16_000} {
 			if seen, damage, err := guests.GuestSeen(r, name); seen != want || damage != nil || err != nil {
 				t.Errorf("GuestSeen(%s) = %d, %v, %v, want %d", name, seen, damage, err, want)
 			}

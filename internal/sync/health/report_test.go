@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/fixture"
 	"github.com/causeway-sync/causeway/internal/sync/health"
+	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -53,7 +53,7 @@ func TestTokensCauseNoReport(t *testing.T) {
 
 func TestReportsKept(t *testing.T) {
 	t.Parallel()
-	p := fixture.NewPeer(t, "core-1")
+	p := syncfixture.NewPeer(t, "core-1")
 	want := []health.Heard{{protocol.NodeReport{Node: "edge-1", Version: "v1", Degraded: []protocol.Mode{{Name: "disk_low", Since: 5}}}, 7},
 		{protocol.NodeReport{Node: "edge-2"}, 8}}
 	p.MustUpdate(func(tx session.Tx) error {

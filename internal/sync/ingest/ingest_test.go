@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/fixture"
 	"github.com/causeway-sync/causeway/internal/sync/ingest"
+	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
@@ -19,9 +19,9 @@ import (
 // comes with the last one, and a frame is refused when a part of it is.
 func TestIngestInParts(t *testing.T) {
 	t.Parallel()
-	s := fixture.NewHost(t, "edge-1")
+	s := syncfixture.NewHost(t, "edge-1")
 	for _, id := range []string{"a", "b", "c", "d", "e"} {
-		s.Open(fixture.Space, id)
+		s.Open(syncfixture.Space, id)
 	}
 	var frames []*protocol.Frame
 	for _, ops := range [][2]int{{1, 1}, {2, 2}, {4, 2}} {
@@ -98,11 +98,11 @@ func TestIngestAroundDamage(t *testing.T) {
 // TestIngestGoesOnAfterARefusal takes what can be taken of a mixed commit.
 func TestIngestGoesOnAfterARefusal(t *testing.T) {
 	t.Parallel()
-	from, to := fixture.NewPeer(t, "edge-1"), fixture.NewPeer(t, "core-1")
+	from, to := syncfixture.NewPeer(t, "edge-1"), syncfixture.NewPeer(t, "core-1")
 	from.Talk("s", 5)
 	f := from.Feed()
 	forked := protocol.NewFrame(f, protocol.Head{}, [][]byte{[]byte("other")})
-	noOp := protocol.NewFrame(protocol.Feed{Space: fixture.Space, Origin: "edge-3~a"}, protocol.Head{}, [][]byte{[]byte("no op")})
+	noOp := protocol.NewFrame(protocol.Feed{Space: syncfixture.Space, Origin: "edge-3~a"}, protocol.Head{}, [][]byte{[]byte("no op")})
 	done, refused := to.MustIngest(from.Frame(f, 1, 2), from.Frame(f, 4, 2), &forked, &noOp, from.Frame(f, 3, 9))
 	for i, want := range []error{nil, replica.ErrGap, replica.ErrFork, session.ErrMalformed, nil} {
 		if !errors.Is(refused[i], want) || refused[i] != nil && done[i].Added > 0 {
@@ -121,14 +121,14 @@ func TestIngestGoesOnAfterARefusal(t *testing.T) {
 // until then must not stay.
 func TestIngestEndsAtDamage(t *testing.T) {
 	t.Parallel()
-	from, to := fixture.NewPeer(t, "edge-1"), fixture.NewPeer(t, "core-1")
+	from, to := syncfixture.NewPeer(t, "edge-1"), syncfixture.NewPeer(t, "core-1")
 	from.Talk("s", 4)
 	f := from.Feed()
 	to.MustIngest(from.Frame(f, 1, 3))
 	// The record of the session, which the next op is applied to.
 	var key []byte
 	to.MustView(func(r session.Reader) error {
-		for e, err := range r.Scan([]byte("s/"+fixture.Space+"\x00s\x00m"), nil, false) {
+		for e, err := range r.Scan([]byte("s/"+syncfixture.Space+"\x00s\x00m"), nil, false) {
 			if err != nil {
 				return err
 			}
@@ -179,7 +179,7 @@ func TestOutcome(t *testing.T) {
 func TestDeliveriesTogether(t *testing.T) {
 	t.Parallel()
 	frame := func(ops int) protocol.Frame {
-		return protocol.NewFrame(protocol.Feed{Space: fixture.Space, Origin: "edge-1~a"}, protocol.Head{}, make([][]byte, ops))
+		return protocol.NewFrame(protocol.Feed{Space: syncfixture.Space, Origin: "edge-1~a"}, protocol.Head{}, make([][]byte, ops))
 	}
 	batch := []protocol.Ingest{
 		{Attachment: 7, N: 1, Frames: []protocol.Frame{frame(200), frame(56)}},

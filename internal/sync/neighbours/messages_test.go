@@ -7,10 +7,10 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/backlog"
-	"github.com/causeway-sync/causeway/internal/sync/fixture"
 	"github.com/causeway-sync/causeway/internal/sync/ingest"
 	"github.com/causeway-sync/causeway/internal/sync/origins"
 	"github.com/causeway-sync/causeway/internal/sync/sweep"
+	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
@@ -18,12 +18,12 @@ import (
 
 // till is a peer with neighbours.
 type till struct {
-	*fixture.Peer
+	*syncfixture.Peer
 	near Messages
 }
 
 func newTill(t *testing.T, name string) *till {
-	return &till{fixture.NewPeer(t, name), Messages{Node: name, Instance: "i", Cluster: "main", Everything: true, Spaces: []string{"default"}}}
+	return &till{syncfixture.NewPeer(t, name), Messages{Node: name, Instance: "i", Cluster: "main", Everything: true, Spaces: []string{"default"}}}
 }
 
 // pull has a till take what a neighbour has, one answer, and tells what of it is
@@ -35,7 +35,7 @@ func (p *till) pull(from *till, own bool) (told []protocol.EdgeInput, wrong erro
 		ask, _, err = p.near.Ask(r, p.Rep.Origin(), 5)
 		return err
 	})
-	heard, err := from.near.Heard(fixture.Encode(p.T, ask))
+	heard, err := from.near.Heard(syncfixture.Encode(p.T, ask))
 	if err != nil {
 		p.T.Fatalf("Heard: %v", err)
 	}
@@ -76,7 +76,7 @@ func TestNeighboursPassOn(t *testing.T) {
 	if told, err := b.pull(a, true); err != nil || !slices.Equal(told, []protocol.EdgeInput{protocol.Brought{Feed: a.Feed(), From: 1}}) {
 		t.Errorf("first pull = %v, %v, want the feed from 1 on", told, err)
 	}
-	b.Must("s", fixture.Say("answer"))
+	b.Must("s", syncfixture.Say("answer"))
 	if told, _ := c.pull(b, true); len(told) != 1 {
 		t.Errorf("pull of what till-2 wrote = %v, want one feed", told)
 	}
@@ -86,7 +86,7 @@ func TestNeighboursPassOn(t *testing.T) {
 	if told, _ := c.pull(b, false); len(told) != 1 {
 		t.Errorf("pull of the rest = %v, want one feed", told)
 	}
-	a.Must("s", fixture.Say("more"))
+	a.Must("s", syncfixture.Say("more"))
 	if told, _ := b.pull(a, false); !slices.Equal(told, []protocol.EdgeInput{protocol.Brought{Feed: a.Feed(), From: 5}}) {
 		t.Errorf("next pull = %v, want the feed from 5 on", told)
 	}
@@ -113,7 +113,7 @@ func TestNeighboursPassOn(t *testing.T) {
 func (p *till) totals() (found replica.Totals) {
 	p.T.Helper()
 	p.MustView(func(r session.Reader) (err error) {
-		found, err = replica.Count(r, fixture.Space)
+		found, err = replica.Count(r, syncfixture.Space)
 		return err
 	})
 	return found
@@ -123,11 +123,11 @@ func (p *till) totals() (found replica.Totals) {
 func TestNeighboursDoNotMendForks(t *testing.T) {
 	t.Parallel()
 	a, b, c := newTill(t, "till-1"), newTill(t, "till-2"), newTill(t, "till-3")
-	other := fixture.NewPeer(t, "office")
+	other := syncfixture.NewPeer(t, "office")
 	other.Talk("s", 4)
 	f := other.Feed()
 	a.MustIngest(other.Frame(f, 1, 5))
-	twin := fixture.NewPeer(t, "office") // of the same origin, with other content
+	twin := syncfixture.NewPeer(t, "office") // of the same origin, with other content
 	twin.WallTime += 50
 	twin.Talk("s", 1)
 	if twin.Feed() != f {
@@ -162,11 +162,11 @@ func TestNeighboursRefuse(t *testing.T) {
 	} {
 		m := ask
 		change(&m)
-		if _, err := a.near.Heard(fixture.Encode(t, m)); !errors.Is(err, ErrStranger) {
+		if _, err := a.near.Heard(syncfixture.Encode(t, m)); !errors.Is(err, ErrStranger) {
 			t.Errorf("Heard of %s = %v, want ErrStranger", name, err)
 		}
 	}
-	if _, err := a.near.Heard(fixture.Encode(t, protocol.Detach{Attachment: 1})); !errors.Is(err, protocol.ErrUnexpected) {
+	if _, err := a.near.Heard(syncfixture.Encode(t, protocol.Detach{Attachment: 1})); !errors.Is(err, protocol.ErrUnexpected) {
 		t.Errorf("Heard of a Detach = %v, want ErrUnexpected", err)
 	}
 	if _, err := a.near.Heard([]byte("no message")); err == nil {
@@ -202,7 +202,7 @@ func TestNeighbourGivesBack(t *testing.T) {
 	if _, err := b.pull(a, true); err != nil {
 		t.Fatal(err)
 	}
-	b.Must("s", fixture.Say("answer"))
+	b.Must("s", syncfixture.Say("answer"))
 	again := newTill(t, "till-1")
 	again.MustUpdate(func(tx session.Tx) error {
 		again.ID.Epoch = func() (string, error) { return "later", nil }
@@ -215,7 +215,7 @@ func TestNeighbourGivesBack(t *testing.T) {
 	if again.Digest().Sum != b.Digest().Sum || again.totals().Waiting > 0 {
 		t.Error("till-1 shows something else than till-2")
 	}
-	again.Must("s", fixture.Say("back"))
+	again.Must("s", syncfixture.Say("back"))
 	if _, err := b.pull(again, true); err != nil || again.Digest().Sum != b.Digest().Sum {
 		t.Errorf("pull of what it writes now: %v, digests differ: %v", err, again.Digest().Sum != b.Digest().Sum)
 	}
@@ -223,9 +223,9 @@ func TestNeighbourGivesBack(t *testing.T) {
 
 func TestCrowded(t *testing.T) {
 	t.Parallel()
-	p := fixture.NewPeer(t, "till-1")
+	p := syncfixture.NewPeer(t, "till-1")
 	p.Talk("s", 1)
-	other := fixture.NewPeer(t, "till-2")
+	other := syncfixture.NewPeer(t, "till-2")
 	other.Talk("r", 1)
 	p.MustIngest(other.Frame(other.Feed(), 1, 2))
 	p.MustView(func(r session.Reader) error {
@@ -254,7 +254,7 @@ func TestEmptiedWhenTheCoreKnows(t *testing.T) {
 		{true, false, 2, false},
 		{true, false, 3, true},
 	} {
-		p := fixture.NewPeer(t, "till-1")
+		p := syncfixture.NewPeer(t, "till-1")
 		p.Talk("s", 1)
 		p.Must("s", session.EraseSession{Forget: c.forget})
 		var acks backlog.Acks
@@ -295,7 +295,7 @@ func (p *till) ask(from *till) (listed, came int) {
 			ask, _, err = p.near.AskOf(r, from.ID.Node, p.Rep.Origin(), 5)
 			return err
 		})
-		heard, err := from.near.Heard(fixture.Encode(p.T, ask))
+		heard, err := from.near.Heard(syncfixture.Encode(p.T, ask))
 		if err != nil {
 			p.T.Fatal(err)
 		}
@@ -325,14 +325,14 @@ func TestNeighboursFindACheckpoint(t *testing.T) {
 // findACheckpoint has two neighbours sync. They share checkpoints that have added so many origins, and each has one more.
 func findACheckpoint(t *testing.T, common ...int) {
 	const more = 40
-	first, second := fixture.NewPeer(t, "core-1"), fixture.NewPeer(t, "core-2")
+	first, second := syncfixture.NewPeer(t, "core-1"), syncfixture.NewPeer(t, "core-2")
 	for _, count := range common {
 		first.Restarts("till-3", count)
 		writeCheckpoints(first)
 	}
 	second.TakeAll(first)
 	a, b := newTill(t, "till-1"), newTill(t, "till-2")
-	for core, edge := range map[*fixture.Peer]*till{first: a, second: b} {
+	for core, edge := range map[*syncfixture.Peer]*till{first: a, second: b} {
 		core.Restarts(edge.ID.Node, more)
 		writeCheckpoints(core)
 		edge.TakeAll(core)
@@ -346,19 +346,19 @@ func findACheckpoint(t *testing.T, common ...int) {
 	if !slices.Equal(a.Heads(), b.Heads()) {
 		t.Fatalf("the neighbours hold %d and %d feeds", len(a.Heads()), len(b.Heads()))
 	}
-	b.Must(b.ID.Node, fixture.Say("more"))
+	b.Must(b.ID.Node, syncfixture.Say("more"))
 	if listed, came := a.ask(b); listed > more+10 || came != 1 {
 		t.Errorf("the question lists %d feeds and %d frames come, want at most %d and 1", listed, came, more+10)
 	}
 }
 
 // writeCheckpoints writes the checkpoints of the space until none is due, as a core node does.
-func writeCheckpoints(p *fixture.Peer) {
+func writeCheckpoints(p *syncfixture.Peer) {
 	p.T.Helper()
 	for {
 		var due []session.Command
 		p.MustView(func(r session.Reader) (err error) {
-			due, err = sweep.Checkpoints(r, p.ID.Node, sweep.Changed{Space: fixture.Space}, session.WideVersion, p.WallTime)
+			due, err = sweep.Checkpoints(r, p.ID.Node, sweep.Changed{Space: syncfixture.Space}, session.WideVersion, p.WallTime)
 			return err
 		})
 		if len(due) == 0 {

@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/fixture"
 	"github.com/causeway-sync/causeway/internal/sync/origins"
+	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -14,7 +14,7 @@ import (
 func TestOnFact(t *testing.T) {
 	t.Parallel()
 	const ours = "edge-1~b"
-	feed := func(o vclock.Origin) protocol.Feed { return protocol.Feed{Space: fixture.Space, Origin: o} }
+	feed := func(o vclock.Origin) protocol.Feed { return protocol.Feed{Space: syncfixture.Space, Origin: o} }
 	at := func(n vclock.Seq) *protocol.FeedSeq { return &protocol.FeedSeq{Feed: feed(ours), Seq: n} }
 	for _, c := range []struct {
 		name       string
@@ -52,7 +52,7 @@ func TestOnFact(t *testing.T) {
 // TestGiveWay keeps what it takes out of a feed as evidence.
 func TestGiveWay(t *testing.T) {
 	t.Parallel()
-	p, from := fixture.NewPeer(t, "core-1"), fixture.NewPeer(t, "edge-1")
+	p, from := syncfixture.NewPeer(t, "core-1"), syncfixture.NewPeer(t, "edge-1")
 	from.Talk("s", 300)
 	f := from.Feed()
 	for p.Head(f).Seq < from.Head(f).Seq {

@@ -8,15 +8,15 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/fixture"
 	"github.com/causeway-sync/causeway/internal/sync/origins"
+	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
 func TestAdopt(t *testing.T) {
 	t.Parallel()
-	p := fixture.NewPeer(t, "edge-1")
+	p := syncfixture.NewPeer(t, "edge-1")
 	adopt := func(node, cluster string, renew bool) (o vclock.Origin, err error) {
 		id := p.ID
 		id.Node, id.Cluster = node, cluster
@@ -52,15 +52,15 @@ func TestAdopt(t *testing.T) {
 // reads the same.
 func TestReissue(t *testing.T) {
 	t.Parallel()
-	p, other := fixture.NewPeer(t, "edge-1"), fixture.NewPeer(t, "core-1")
+	p, other := syncfixture.NewPeer(t, "edge-1"), syncfixture.NewPeer(t, "core-1")
 	p.Talk("s", 0)
 	other.MustIngest(p.Frame(p.Feed(), 1, 9))
-	p.Must("s", fixture.Say("a"))
-	p.Must("s", fixture.Say("b"))
+	p.Must("s", syncfixture.Say("a"))
+	p.Must("s", syncfixture.Say("b"))
 	old := p.Feed()
 	reissue := func() (done origins.Reissued) {
 		p.MustUpdate(func(tx session.Tx) (err error) {
-			done, err = origins.Reissue(tx, p.Rep, p.Moment(), p.ID, old, 1, fixture.Nowhere)
+			done, err = origins.Reissue(tx, p.Rep, p.Moment(), p.ID, old, 1, syncfixture.Nowhere)
 			return err
 		})
 		return done
@@ -68,7 +68,7 @@ func TestReissue(t *testing.T) {
 	// A transaction that is not kept leaves no trace.
 	full := errors.New("disk full")
 	err := p.Disk.Update(func(tx session.Tx) error {
-		_, err := origins.Reissue(tx, p.Rep, p.Moment(), p.ID, old, 1, fixture.Nowhere)
+		_, err := origins.Reissue(tx, p.Rep, p.Moment(), p.ID, old, 1, syncfixture.Nowhere)
 		return errors.Join(err, full)
 	})
 	if !errors.Is(err, full) || p.Head(old).Seq != 3 {
@@ -99,24 +99,24 @@ func TestReissue(t *testing.T) {
 // meanwhile must not stand before it under the same origin.
 func TestReissueOfWhatHasToWait(t *testing.T) {
 	t.Parallel()
-	p, core, other := fixture.NewPeer(t, "edge-1"), fixture.NewPeer(t, "core-1"), fixture.NewPeer(t, "edge-2")
+	p, core, other := syncfixture.NewPeer(t, "edge-1"), syncfixture.NewPeer(t, "core-1"), syncfixture.NewPeer(t, "edge-2")
 	p.Talk("s", 1)
 	old := p.Feed()
 	before := p.Disk.Clone()
-	p.Must("s", fixture.Say("lost with the disk"))
+	p.Must("s", syncfixture.Say("lost with the disk"))
 	core.MustIngest(p.Frame(old, 1, 9))
 	other.MustIngest(core.Frame(old, 1, 9))
-	other.Must("s", fixture.Say("an answer to it"))
+	other.Must("s", syncfixture.Say("an answer to it"))
 	core.MustIngest(other.Frame(other.Feed(), 1, 9))
 	theirs := core.Frame(old, 3, 9)
 
 	p.Disk = before
-	p.Must("s", fixture.Say("other content"))
+	p.Must("s", syncfixture.Say("other content"))
 	p.MustIngest(core.Frame(other.Feed(), 1, 9))
-	p.Must("s", fixture.Say("after the answer"))
+	p.Must("s", syncfixture.Say("after the answer"))
 	var done origins.Reissued
 	p.MustUpdate(func(tx session.Tx) (err error) {
-		done, err = origins.Reissue(tx, p.Rep, p.Moment(), p.ID, old, 2, fixture.Nowhere)
+		done, err = origins.Reissue(tx, p.Rep, p.Moment(), p.ID, old, 2, syncfixture.Nowhere)
 		return err
 	})
 	if done.Origin == done.Grown.Origin || done.Origin != p.Rep.Origin() {
@@ -127,7 +127,7 @@ func TestReissueOfWhatHasToWait(t *testing.T) {
 	if got := done.Inputs(old.Origin); !reflect.DeepEqual(got, want) {
 		t.Errorf("Inputs = %+v, want %+v", got, want)
 	}
-	p.Must("s", fixture.Say("while it waits"))
+	p.Must("s", syncfixture.Say("while it waits"))
 	p.MustIngest(theirs)
 	core.MustIngest(p.Frame(done.Grown.Feed, 1, 9))
 	core.MustIngest(p.Frame(p.Feed(), 1, 9))
@@ -139,7 +139,7 @@ func TestReissueOfWhatHasToWait(t *testing.T) {
 // TestReissueKeepsAFreshOrigin: an origin that wrote nothing in the space will do.
 func TestReissueKeepsAFreshOrigin(t *testing.T) {
 	t.Parallel()
-	p := fixture.NewPeer(t, "edge-1")
+	p := syncfixture.NewPeer(t, "edge-1")
 	p.Talk("s", 1)
 	old := p.Feed()
 	p.MustUpdate(func(tx session.Tx) error {
@@ -151,7 +151,7 @@ func TestReissueKeepsAFreshOrigin(t *testing.T) {
 		t.Fatal("Renew kept the origin")
 	}
 	p.MustUpdate(func(tx session.Tx) error {
-		done, err := origins.Reissue(tx, p.Rep, p.Moment(), p.ID, old, 1, fixture.Nowhere)
+		done, err := origins.Reissue(tx, p.Rep, p.Moment(), p.ID, old, 1, syncfixture.Nowhere)
 		if done.Grown.Origin != fresh {
 			t.Errorf("Reissue under %s, want %s", done.Grown.Origin, fresh)
 		}
@@ -163,18 +163,18 @@ func TestReissueKeepsAFreshOrigin(t *testing.T) {
 // feed. What is written meanwhile goes under the origin that the machine knows.
 func TestFailedReissueKeepsTheOrigin(t *testing.T) {
 	t.Parallel()
-	p := fixture.NewPeer(t, "edge-1")
+	p := syncfixture.NewPeer(t, "edge-1")
 	p.Talk("s", 3)
 	old := p.Feed()
 	p.MustUpdate(func(tx session.Tx) error {
 		_, err := origins.Renew(tx, p.Rep, p.ID)
 		return err
 	})
-	p.Must("s", fixture.Say("since then"))
+	p.Must("s", syncfixture.Say("since then"))
 	now := p.Rep.Origin()
 	p.Rot(old, 2)
 	err := p.Disk.Update(func(tx session.Tx) error {
-		_, err := origins.Reissue(tx, p.Rep, p.Moment(), p.ID, old, 1, fixture.Nowhere)
+		_, err := origins.Reissue(tx, p.Rep, p.Moment(), p.ID, old, 1, syncfixture.Nowhere)
 		return err
 	})
 	if p.Must("t", session.OpenSession{}); !errors.Is(err, session.ErrCorrupt) || p.Rep.Origin() != now {
@@ -186,24 +186,24 @@ func TestFailedReissueKeepsTheOrigin(t *testing.T) {
 // afterwards goes under the origin that the machine knows, however often that was tried.
 func TestFailedCommitKeepsTheOrigin(t *testing.T) {
 	t.Parallel()
-	for name, change := range map[string]func(*fixture.Peer, session.Tx, protocol.Feed) error{
-		"renew": func(p *fixture.Peer, tx session.Tx, _ protocol.Feed) error {
+	for name, change := range map[string]func(*syncfixture.Peer, session.Tx, protocol.Feed) error{
+		"renew": func(p *syncfixture.Peer, tx session.Tx, _ protocol.Feed) error {
 			_, err := origins.Renew(tx, p.Rep, p.ID)
 			return err
 		},
-		"renew twice": func(p *fixture.Peer, tx session.Tx, _ protocol.Feed) error {
+		"renew twice": func(p *syncfixture.Peer, tx session.Tx, _ protocol.Feed) error {
 			_, first := origins.Renew(tx, p.Rep, p.ID)
 			_, second := origins.Renew(tx, p.Rep, p.ID)
 			return errors.Join(first, second)
 		},
-		"reissue": func(p *fixture.Peer, tx session.Tx, f protocol.Feed) error {
-			_, err := origins.Reissue(tx, p.Rep, p.Moment(), p.ID, f, 1, fixture.Nowhere)
+		"reissue": func(p *syncfixture.Peer, tx session.Tx, f protocol.Feed) error {
+			_, err := origins.Reissue(tx, p.Rep, p.Moment(), p.ID, f, 1, syncfixture.Nowhere)
 			return err
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			p := fixture.NewPeer(t, "edge-1")
+			p := syncfixture.NewPeer(t, "edge-1")
 			p.Talk("s", 2)
 			known, full := p.Feed(), errors.New("disk full")
 			for range 2 {
@@ -212,7 +212,7 @@ func TestFailedCommitKeepsTheOrigin(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			if p.Must("s", fixture.Say("after")); p.Feed() != known || p.Head(known).Seq != 4 {
+			if p.Must("s", syncfixture.Say("after")); p.Feed() != known || p.Head(known).Seq != 4 {
 				t.Errorf("it writes under %s, and %s has %d ops, want 4 there", p.Rep.Origin(), known.Origin, p.Head(known).Seq)
 			}
 		})
@@ -224,22 +224,22 @@ func TestFailedCommitKeepsTheOrigin(t *testing.T) {
 // the origin changes, also in a space of which nothing is left.
 func TestReissueAfterARestore(t *testing.T) {
 	t.Parallel()
-	p := fixture.NewPeer(t, "edge-1")
+	p := syncfixture.NewPeer(t, "edge-1")
 	p.Talk("s", 1)
 	old := p.Feed()
 	reissue := func(f protocol.Feed, after vclock.Seq) (done origins.Reissued) {
 		p.MustUpdate(func(tx session.Tx) (err error) {
-			done, err = origins.Reissue(tx, p.Rep, p.Moment(), p.ID, f, after, fixture.Nowhere)
+			done, err = origins.Reissue(tx, p.Rep, p.Moment(), p.ID, f, after, syncfixture.Nowhere)
 			return err
 		})
 		return done
 	}
-	p.Must("s", fixture.Say("before the core is heard"))
+	p.Must("s", syncfixture.Say("before the core is heard"))
 	done := reissue(old, 2)
 	if len(done.Cut) != 1 || done.Cut[0].Seq != 2 || done.Grown.Seq != 1 || p.Rep.Origin() == old.Origin {
 		t.Errorf("Reissue = %+v, want one op made again", done)
 	}
-	p.Must("s", fixture.Say("afterwards"))
+	p.Must("s", syncfixture.Say("afterwards"))
 	now := p.Feed()
 	done = reissue(now, p.Head(now).Seq)
 	if done.Grown.Seq != 0 || done.Origin == now.Origin || done.Origin != p.Rep.Origin() {

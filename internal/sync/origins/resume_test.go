@@ -5,33 +5,33 @@ import (
 	"testing"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/sync/fixture"
 	"github.com/causeway-sync/causeway/internal/sync/origins"
+	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 )
 
 func TestResumeWatch(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
-		happen func(g *fixture.GuestMachine)
+		happen func(g *syncfixture.GuestMachine)
 		want   int // new origins
 	}{
-		"the shortest resume":       {func(g *fixture.GuestMachine) { g.HardwareTime += origins.ResumeGap }, 1},
-		"a poll sees it first":      {func(g *fixture.GuestMachine) { g.HardwareTime += time.Hour; g.Watch.Poll(g) }, 1},
-		"a long time passes":        {func(g *fixture.GuestMachine) { g.Run(time.Hour) }, 0},
-		"the kernel sets the clock": {func(g *fixture.GuestMachine) { g.HardwareTime += time.Second / 2 }, 0},
-		"the clock stands still":    {func(g *fixture.GuestMachine) { g.SinceBoot += time.Hour }, 0},
-		"readings are interrupted":  {func(g *fixture.GuestMachine) { g.ReadTime = time.Minute }, 0},
-		"a resume after an interrupted reading": {func(g *fixture.GuestMachine) {
+		"the shortest resume":       {func(g *syncfixture.GuestMachine) { g.HardwareTime += origins.ResumeGap }, 1},
+		"a poll sees it first":      {func(g *syncfixture.GuestMachine) { g.HardwareTime += time.Hour; g.Watch.Poll(g) }, 1},
+		"a long time passes":        {func(g *syncfixture.GuestMachine) { g.Run(time.Hour) }, 0},
+		"the kernel sets the clock": {func(g *syncfixture.GuestMachine) { g.HardwareTime += time.Second / 2 }, 0},
+		"the clock stands still":    {func(g *syncfixture.GuestMachine) { g.SinceBoot += time.Hour }, 0},
+		"readings are interrupted":  {func(g *syncfixture.GuestMachine) { g.ReadTime = time.Minute }, 0},
+		"a resume after an interrupted reading": {func(g *syncfixture.GuestMachine) {
 			g.ReadTime = time.Second
 			g.Watch.Poll(g)
 			g.ReadTime, g.HardwareTime = 0, g.HardwareTime+time.Hour
 		}, 1},
-		"a resume while the clock fails": {func(g *fixture.GuestMachine) {
+		"a resume while the clock fails": {func(g *syncfixture.GuestMachine) {
 			g.Broken, g.HardwareTime = true, g.HardwareTime+time.Hour
 			g.Watch.Poll(g)
 			g.Broken = false
 		}, 1},
-		"drift": {func(g *fixture.GuestMachine) {
+		"drift": {func(g *syncfixture.GuestMachine) {
 			for range 1000 {
 				g.Run(origins.ResumePoll)
 				g.HardwareTime += origins.ResumePoll / 100
@@ -40,7 +40,7 @@ func TestResumeWatch(t *testing.T) {
 		}, 0},
 	} {
 		for phase := time.Duration(0); phase < time.Second; phase += 111 * time.Millisecond {
-			g := fixture.NewGuestMachine(t, phase)
+			g := syncfixture.NewGuestMachine(t, phase)
 			g.Run(time.Second / 3)
 			c.happen(g)
 			if first, second := g.Commit(nil), g.Commit(nil); g.Epochs != c.want || first != second {
@@ -52,7 +52,7 @@ func TestResumeWatch(t *testing.T) {
 
 func TestResumeOutlastsAFailedWrite(t *testing.T) {
 	t.Parallel()
-	g := fixture.NewGuestMachine(t, 0)
+	g := syncfixture.NewGuestMachine(t, 0)
 	old := g.Rep.Origin()
 	g.HardwareTime += time.Hour
 	g.Commit(errors.New("refused"))
@@ -63,7 +63,7 @@ func TestResumeOutlastsAFailedWrite(t *testing.T) {
 
 func TestSlowHardwareClockCostsLittle(t *testing.T) {
 	t.Parallel()
-	g := fixture.NewGuestMachine(t, 0)
+	g := syncfixture.NewGuestMachine(t, 0)
 	g.ReadTime = time.Millisecond
 	for g.SinceBoot < 10*time.Second {
 		g.Run(100 * time.Microsecond)

@@ -6,14 +6,14 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/fixture"
 	"github.com/causeway-sync/causeway/internal/sync/origins"
 	"github.com/causeway-sync/causeway/internal/sync/purge"
 	"github.com/causeway-sync/causeway/internal/sync/sweep"
+	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 )
 
 // compact does to the records what a sweep and a compaction do. It calls meanwhile before the notes are cleared.
-func compact(p *fixture.Peer, meanwhile func()) {
+func compact(p *syncfixture.Peer, meanwhile func()) {
 	var notes []purge.Note
 	p.MustUpdate(func(tx session.Tx) error {
 		gone, err := sweep.Purgeable(tx, nil)
@@ -31,15 +31,15 @@ func compact(p *fixture.Peer, meanwhile func()) {
 
 func TestErasureReachesOpsOutsideTheLog(t *testing.T) {
 	t.Parallel()
-	p, author, other := fixture.NewPeer(t, "core-1"), fixture.NewPeer(t, "edge-1"), fixture.NewPeer(t, "edge-2")
+	p, author, other := syncfixture.NewPeer(t, "core-1"), syncfixture.NewPeer(t, "edge-1"), syncfixture.NewPeer(t, "edge-2")
 	author.Must("ann", session.OpenSession{})
-	author.Must("ann", fixture.Say("diagnosis"))
+	author.Must("ann", syncfixture.Say("diagnosis"))
 	author.Must("bob", session.OpenSession{})
-	author.Must("bob", fixture.Say("parcel"))
+	author.Must("bob", syncfixture.Say("parcel"))
 	first := author.Frame(author.Feed(), 1, 9)
-	author.Must("ann", fixture.Say("lost with the disk"))
+	author.Must("ann", syncfixture.Say("lost with the disk"))
 	other.MustIngest(author.Frame(author.Feed(), 1, 9))
-	other.Must("ann", fixture.Say("a diagnosis that waits"))
+	other.Must("ann", syncfixture.Say("a diagnosis that waits"))
 	p.MustIngest(first)
 	p.MustUpdate(func(tx session.Tx) error { return origins.KeepEvidence(tx, first) })
 	for _, step := range []struct {
@@ -68,7 +68,7 @@ func TestErasureReachesOpsOutsideTheLog(t *testing.T) {
 	}
 	p.MustIngest(author.Frame(author.Feed(), 5, 9))
 	p.MustUpdate(func(tx session.Tx) error {
-		at, err := session.Vector(tx, fixture.Space, "ann")
+		at, err := session.Vector(tx, syncfixture.Space, "ann")
 		if at.At(other.Feed().Origin) != 1 {
 			t.Errorf("the emptied op was not applied when its cause came: %v", at)
 		}

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/sync/fixture"
+	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -90,7 +90,7 @@ func started(t *testing.T, seed uint64) *refiller {
 	return v
 }
 
-func feedOf(o vclock.Origin) protocol.Feed { return protocol.Feed{Space: fixture.Space, Origin: o} }
+func feedOf(o vclock.Origin) protocol.Feed { return protocol.Feed{Space: syncfixture.Space, Origin: o} }
 
 // At the start every peer is visited once, when the streams were read; edges
 // wait for that, peers do not.

@@ -8,14 +8,14 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/sync/digests"
-	"github.com/causeway-sync/causeway/internal/sync/fixture"
 	"github.com/causeway-sync/causeway/internal/sync/repair"
+	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
-func askDigest(p *fixture.Peer, ask protocol.DigestAsk) (d protocol.Digest) {
+func askDigest(p *syncfixture.Peer, ask protocol.DigestAsk) (d protocol.Digest) {
 	p.T.Helper()
-	ask.Space = fixture.Space
+	ask.Space = syncfixture.Space
 	p.MustView(func(r session.Reader) (err error) {
 		d, _, err = digests.Of(r, ask)
 		return err
@@ -26,11 +26,11 @@ func askDigest(p *fixture.Peer, ask protocol.DigestAsk) (d protocol.Digest) {
 // The digest of a space with more origins than a version may have goes over the wire.
 func TestDigestOfAWideSpace(t *testing.T) {
 	t.Parallel()
-	p := fixture.NewPeer(t, "core")
+	p := syncfixture.NewPeer(t, "core")
 	p.Restarts("till", protocol.MaxFeedsPerSpace+1)
 	d := p.Digest()
 	d.Node = "core"
-	m, err := protocol.DecodeMessage(fixture.Encode(t, d))
+	m, err := protocol.DecodeMessage(syncfixture.Encode(t, d))
 	if got, _ := m.(protocol.Digest); err != nil || got.Vector.Len() != protocol.MaxFeedsPerSpace+1 {
 		t.Errorf("a digest of %d origins comes, %v", got.Vector.Len(), err)
 	}
@@ -39,13 +39,13 @@ func TestDigestOfAWideSpace(t *testing.T) {
 func TestBriefDigestCostsItsSessions(t *testing.T) {
 	t.Parallel()
 	reads := func(origins int) (records int) {
-		p := fixture.NewPeer(t, "core")
+		p := syncfixture.NewPeer(t, "core")
 		p.Restarts("till", origins)
-		ask := protocol.DigestAsk{Space: fixture.Space, Limit: 5}
+		ask := protocol.DigestAsk{Space: syncfixture.Space, Limit: 5}
 		want := askDigest(p, ask)
 		ask.Brief = true
 		p.MustUpdate(func(tx session.Tx) error {
-			m := &fixture.Metered{Tx: tx}
+			m := &syncfixture.Metered{Tx: tx}
 			got, _, err := digests.Of(m, ask)
 			if records = m.Records; got.Sum != want.Sum || got.Next != want.Next || !got.Vector.IsEmpty() {
 				t.Errorf("the brief digest is %+v, want %+v without its vector", got, want)
@@ -63,7 +63,7 @@ func TestBriefDigestCostsItsSessions(t *testing.T) {
 // cannot be read.
 func TestDigestRuns(t *testing.T) {
 	t.Parallel()
-	p := fixture.NewPeer(t, "edge-1")
+	p := syncfixture.NewPeer(t, "edge-1")
 	for i := range 7 {
 		p.Talk(fmt.Sprintf("s%d", i), 1)
 	}
@@ -72,7 +72,7 @@ func TestDigestRuns(t *testing.T) {
 		t.Errorf("the whole = %+v, want 7 sessions to the end", whole)
 	}
 	p.MustView(func(r session.Reader) error {
-		if sum, n, err := views.SpaceDigest(r, fixture.Space); sum != whole.Sum || n != 7 || err != nil {
+		if sum, n, err := views.SpaceDigest(r, syncfixture.Space); sum != whole.Sum || n != 7 || err != nil {
 			t.Errorf("SpaceDigest = %x, %d, %v, want %x", sum, n, err, whole.Sum)
 		}
 		return nil
@@ -107,7 +107,7 @@ func TestDigestRuns(t *testing.T) {
 // TestReconcile: only a session that does not show what its ops say is built again.
 func TestReconcile(t *testing.T) {
 	t.Parallel()
-	p, other := fixture.NewPeer(t, "edge-1"), fixture.NewPeer(t, "core-1")
+	p, other := syncfixture.NewPeer(t, "edge-1"), syncfixture.NewPeer(t, "core-1")
 	p.Talk("s", 3)
 	early := askDigest(p, protocol.DigestAsk{Session: "s"})
 	other.MustIngest(p.Frame(p.Feed(), 1, 9))
@@ -125,10 +125,10 @@ func TestReconcile(t *testing.T) {
 		}
 	}
 	reconcile("equal", false, early)
-	other.Must("s", fixture.Say("later"))
+	other.Must("s", syncfixture.Say("later"))
 	late := askDigest(other, protocol.DigestAsk{Session: "s"})
 	reconcile("ops that did not come yet", false, late)
-	p.Must("s", fixture.Say("mine"))
+	p.Must("s", syncfixture.Say("mine"))
 	reconcile("an older state", false, early)
 	lied := askDigest(p, protocol.DigestAsk{Session: "s"})
 	lied.Sum[0]++
@@ -137,7 +137,7 @@ func TestReconcile(t *testing.T) {
 	now := askDigest(p, protocol.DigestAsk{Session: "s"})
 	var derived [][]byte
 	p.MustView(func(r session.Reader) error {
-		for e, err := range r.Scan(session.Prefix(fixture.Space, "s"), nil, false) {
+		for e, err := range r.Scan(session.Prefix(syncfixture.Space, "s"), nil, false) {
 			if err != nil {
 				return err
 			}

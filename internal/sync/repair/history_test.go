@@ -14,10 +14,10 @@ import (
 	"github.com/causeway-sync/causeway/internal/session/retention"
 	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/sync/delivery"
-	"github.com/causeway-sync/causeway/internal/sync/fixture"
 	"github.com/causeway-sync/causeway/internal/sync/purge"
 	"github.com/causeway-sync/causeway/internal/sync/repair"
 	"github.com/causeway-sync/causeway/internal/sync/sweep"
+	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
@@ -30,9 +30,9 @@ func long(text string) []byte {
 }
 
 // withHistory gives a node with a session "s" of two authors that has branches, tool calls, edits and a retry.
-func withHistory(t *testing.T) *fixture.Peer {
-	a, b := fixture.NewPeer(t, "edge-1"), fixture.NewPeer(t, "edge-2")
-	add := func(p *fixture.Peer, id string, d session.Draft) {
+func withHistory(t *testing.T) *syncfixture.Peer {
+	a, b := syncfixture.NewPeer(t, "edge-1"), syncfixture.NewPeer(t, "edge-2")
+	add := func(p *syncfixture.Peer, id string, d session.Draft) {
 		p.Must(id, session.Append{Messages: []session.Draft{d}})
 	}
 	a.Must("s", session.OpenSession{})
@@ -41,7 +41,7 @@ func withHistory(t *testing.T) *fixture.Peer {
 	add(a, "s", session.Draft{Role: "assistant", Content: long("I look"),
 		ToolCalls: []byte(`[{"id":"c1","type":"function","function":{"name":"f","arguments":"{}"}}]`)})
 	b.MustIngest(a.Frame(a.Feed(), 1, 9))
-	for _, p := range []*fixture.Peer{b, a} {
+	for _, p := range []*syncfixture.Peer{b, a} {
 		retry := session.Command{Session: "s", Key: "k", Do: session.Append{Messages: []session.Draft{{Role: "user", Content: long("twice")}}}}
 		if _, err := p.Write(retry); err != nil {
 			t.Fatal(err)
@@ -56,7 +56,7 @@ func withHistory(t *testing.T) *fixture.Peer {
 }
 
 // countOutlines counts the op records of a node that are outlines.
-func countOutlines(p *fixture.Peer) (n int) {
+func countOutlines(p *syncfixture.Peer) (n int) {
 	for key, value := range p.Records() {
 		if rec, err := session.ParseRecord([]byte(key), value); strings.HasPrefix(key, "o/") && err == nil && rec.Outline != nil {
 			n++
@@ -66,11 +66,11 @@ func countOutlines(p *fixture.Peer) (n int) {
 }
 
 // copyOf gives a new node with all ops of p, as outlines for sessions that were idle before a time.
-func copyOf(p *fixture.Peer, before uint64) *fixture.Peer {
-	q := fixture.NewPeer(p.T, "edge-9")
+func copyOf(p *syncfixture.Peer, before uint64) *syncfixture.Peer {
+	q := syncfixture.NewPeer(p.T, "edge-9")
 	var data []byte
 	p.MustView(func(r session.Reader) error {
-		got, err := delivery.ReadMissing(r, protocol.ReadMissing{Space: fixture.Space, MaxOps: 99, MaxBytes: 1 << 20})
+		got, err := delivery.ReadMissing(r, protocol.ReadMissing{Space: syncfixture.Space, MaxOps: 99, MaxBytes: 1 << 20})
 		if err == nil {
 			got, err = delivery.Outlined(r, "core-1", got, before)
 		}
@@ -90,10 +90,10 @@ func copyOf(p *fixture.Peer, before uint64) *fixture.Peer {
 }
 
 // fetchContents has p get what a read of session "s" lacks from a node.
-func fetchContents(p *fixture.Peer, from *fixture.Peer) {
+func fetchContents(p *syncfixture.Peer, from *syncfixture.Peer) {
 	p.T.Helper()
 	err := p.Disk.View(func(r session.Reader) error {
-		_, _, err := views.Messages(r, fixture.Space, "s", session.Query{})
+		_, _, err := views.Messages(r, syncfixture.Space, "s", session.Query{})
 		return err
 	})
 	away, ok := errors.AsType[*session.CorruptError](err)
@@ -112,11 +112,11 @@ func fetchContents(p *fixture.Peer, from *fixture.Peer) {
 		answer, err = delivery.AnswerSession(r, question)
 		return err
 	})
-	p.MustUpdate(func(tx session.Tx) error { return repair.FillIn(tx, fixture.Space, answer, future+1) })
+	p.MustUpdate(func(tx session.Tx) error { return repair.FillIn(tx, syncfixture.Space, answer, future+1) })
 }
 
 // differing lists the records in which two nodes differ, but for what is their own.
-func differing(p, q *fixture.Peer) (keys []string) {
+func differing(p, q *syncfixture.Peer) (keys []string) {
 	a, b := p.Records(), q.Records()
 	all := maps.Clone(a)
 	maps.Copy(all, b)
@@ -139,8 +139,8 @@ func TestOutlinesMakeTheSameSession(t *testing.T) {
 		if len(keys) != 4 || countOutlines(thin) != 4 || countOutlines(whole) != 0 {
 			t.Fatalf("%d outlines, and these records differ: %q; want the 4 messages that are not of the system, of a rollout or put twice", countOutlines(thin), keys)
 		}
-		for _, p := range []*fixture.Peer{whole, thin} {
-			p.MustUpdate(func(tx session.Tx) error { return replica.Rebuild(tx, fixture.Space, "s") })
+		for _, p := range []*syncfixture.Peer{whole, thin} {
+			p.MustUpdate(func(tx session.Tx) error { return replica.Rebuild(tx, syncfixture.Space, "s") })
 		}
 	}
 	fetchContents(thin, core)
@@ -176,7 +176,7 @@ func TestOtherContentIsNotFilledIn(t *testing.T) {
 	core := withHistory(t)
 	thin := copyOf(core, future)
 	forged := bytes.Replace(core.Frame(core.Feed(), 3, 1).Entries[0].Bytes, []byte("question"), []byte("forgery!"), 1)
-	thin.MustUpdate(func(tx session.Tx) error { return retention.FillIn(tx, fixture.Space, forged, 5) })
+	thin.MustUpdate(func(tx session.Tx) error { return retention.FillIn(tx, syncfixture.Space, forged, 5) })
 	if got := countOutlines(thin); got != 4 {
 		t.Errorf("%d outlines after an op with another hash, want all 4", got)
 	}
@@ -214,11 +214,11 @@ func TestLeaveOut(t *testing.T) {
 	sweep(future, true, 0) // it was fetched later than that
 	sweep(future+2, true, 4)
 
-	p.Must("s", fixture.Say("goes on"))
+	p.Must("s", syncfixture.Say("goes on"))
 	p.Must("s", session.Append{Messages: []session.Draft{{Role: "user", Parent: new("q"), Content: long("reply")}}})
 	p.Must("s", session.EraseSession{})
 	p.MustUpdate(func(tx session.Tx) error {
-		_, err := purge.Step(tx, replica.Gone{Space: fixture.Space, Session: "s"})
+		_, err := purge.Step(tx, replica.Gone{Space: syncfixture.Space, Session: "s"})
 		return err
 	})
 	if err := p.Frame(core.Feed(), 1, 9).Verify(); err != nil || countOutlines(p) != 0 {

@@ -9,17 +9,17 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/fixture"
 	"github.com/causeway-sync/causeway/internal/sync/repair"
 	"github.com/causeway-sync/causeway/internal/sync/storeread"
+	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 )
 
 // mender is a store whose repairs are listed. Another node answers, or nobody.
 type mender struct {
-	*fixture.Host
-	other  *fixture.Host
+	*syncfixture.Host
+	other  *syncfixture.Host
 	events []string
 	later  func() // a commit that is under way
 }
@@ -32,7 +32,7 @@ func (m *mender) Update(do func(session.Tx) error, then func(error)) {
 	}
 }
 
-func (m *mender) Remake(_ []byte, then func(string, error)) { then(fixture.Space, nil) }
+func (m *mender) Remake(_ []byte, then func(string, error)) { then(syncfixture.Space, nil) }
 
 func (m *mender) Fetch(_ string, ask protocol.OpAsk, then func([]byte, error)) {
 	if m.other == nil {
@@ -59,10 +59,10 @@ func (m *mender) Repaired(_ []byte, err error, _ *session.CorruptError) {
 // of, and tried again.
 func TestRepairs(t *testing.T) {
 	t.Parallel()
-	m := &mender{Host: fixture.NewHost(t, "edge-1")}
-	m.Open(fixture.Space, "a")
-	sound := &fixture.Host{Disk: m.Disk.Clone()}
-	op := session.OpKey(fixture.Space, m.Origin(), 1)
+	m := &mender{Host: syncfixture.NewHost(t, "edge-1")}
+	m.Open(syncfixture.Space, "a")
+	sound := &syncfixture.Host{Disk: m.Disk.Clone()}
+	op := session.OpKey(syncfixture.Space, m.Origin(), 1)
 	if !m.Disk.Rot(op, rand.New(rand.NewPCG(1, 2))) {
 		t.Fatal("no record is damaged")
 	}
@@ -78,7 +78,7 @@ func TestRepairs(t *testing.T) {
 	happens(func() { r.Met(&session.CorruptError{Key: op}) }, "nobody has it", "mended: false")
 	m.other = sound
 	happens(r.Tick, "commit", "1 feeds touched", "mended: true")
-	head := []byte("f/" + fixture.Space + "\x00" + string(m.Origin()))
+	head := []byte("f/" + syncfixture.Space + "\x00" + string(m.Origin()))
 	happens(func() { r.Met(&session.CorruptError{Key: head}) }, "1 feeds touched", "mended: true")
 	for i := range repair.MaxDamaged {
 		r.Met(&session.CorruptError{Key: fmt.Appendf(nil, "z/frame/%d", i)}) // nobody can mend those
@@ -89,10 +89,10 @@ func TestRepairs(t *testing.T) {
 // TestMended: what a client asks for waits until the damaged record is repaired, and is refused if that fails.
 func TestMended(t *testing.T) {
 	t.Parallel()
-	m := &mender{Host: fixture.NewHost(t, "edge-1"), later: func() {}}
-	m.Open(fixture.Space, "a")
-	sound := &fixture.Host{Disk: m.Disk.Clone()}
-	op := session.OpKey(fixture.Space, m.Origin(), 1)
+	m := &mender{Host: syncfixture.NewHost(t, "edge-1"), later: func() {}}
+	m.Open(syncfixture.Space, "a")
+	sound := &syncfixture.Host{Disk: m.Disk.Clone()}
+	op := session.OpKey(syncfixture.Space, m.Origin(), 1)
 	if !m.Disk.Rot(op, rand.New(rand.NewPCG(1, 2))) {
 		t.Fatal("no record is damaged")
 	}
@@ -123,11 +123,11 @@ func TestMended(t *testing.T) {
 // TestRepairsInTheWay: what is made again from a damaged op is repaired after that op, in one try.
 func TestRepairsInTheWay(t *testing.T) {
 	t.Parallel()
-	m := &mender{Host: fixture.NewHost(t, "edge-1")}
-	m.Open(fixture.Space, "a")
-	m.other = &fixture.Host{Disk: m.Disk.Clone()}
-	head := []byte("s/" + fixture.Space + "\x00a\x00m")
-	for _, key := range [][]byte{head, session.OpKey(fixture.Space, m.Origin(), 1)} {
+	m := &mender{Host: syncfixture.NewHost(t, "edge-1")}
+	m.Open(syncfixture.Space, "a")
+	m.other = &syncfixture.Host{Disk: m.Disk.Clone()}
+	head := []byte("s/" + syncfixture.Space + "\x00a\x00m")
+	for _, key := range [][]byte{head, session.OpKey(syncfixture.Space, m.Origin(), 1)} {
 		if !m.Disk.Rot(key, rand.New(rand.NewPCG(1, 2))) {
 			t.Fatalf("record %q is not damaged", key)
 		}
@@ -172,12 +172,12 @@ func (f *fleet) Fetch(subject string, _ protocol.OpAsk, then func([]byte, error)
 // brings no good copy, and before the op counts as unanswered.
 func TestCoreIsAskedFirst(t *testing.T) {
 	t.Parallel()
-	sound := fixture.NewHost(t, "edge-1")
-	sound.Open(fixture.Space, "a")
-	op := session.OpKey(fixture.Space, sound.Origin(), 1)
+	sound := syncfixture.NewHost(t, "edge-1")
+	sound.Open(syncfixture.Space, "a")
+	op := session.OpKey(syncfixture.Space, sound.Origin(), 1)
 	var good []byte
 	if err := sound.Disk.View(func(r session.Reader) (err error) {
-		good, err = repair.AnswerOp(r, protocol.OpAsk{Feed: protocol.Feed{Space: fixture.Space, Origin: sound.Origin()}, Seq: 1})
+		good, err = repair.AnswerOp(r, protocol.OpAsk{Feed: protocol.Feed{Space: syncfixture.Space, Origin: sound.Origin()}, Seq: 1})
 		return err
 	}); err != nil {
 		t.Fatal(err)
@@ -196,7 +196,7 @@ func TestCoreIsAskedFirst(t *testing.T) {
 		"nobody has it":          {fleet{edges: 20}, false, 0},
 	} {
 		f := &c.fleet
-		f.mender = &mender{Host: &fixture.Host{Disk: sound.Disk.Clone()}, later: func() {}}
+		f.mender = &mender{Host: &syncfixture.Host{Disk: sound.Disk.Clone()}, later: func() {}}
 		if !f.Disk.Rot(op, rand.New(rand.NewPCG(1, 2))) {
 			t.Fatal("no record is damaged")
 		}
@@ -226,11 +226,11 @@ func (b *blocked) Remake(_ []byte, then func(string, error)) {
 // TestRepairInVain: what stands in the way is not repaired again and again.
 func TestRepairInVain(t *testing.T) {
 	t.Parallel()
-	m := &mender{Host: fixture.NewHost(t, "edge-1")}
-	m.Open(fixture.Space, "a")
-	b := &blocked{mender: m, by: session.OpKey(fixture.Space, m.Origin(), 1)}
+	m := &mender{Host: syncfixture.NewHost(t, "edge-1")}
+	m.Open(syncfixture.Space, "a")
+	b := &blocked{mender: m, by: session.OpKey(syncfixture.Space, m.Origin(), 1)}
 	r := &repair.Repairer{Host: b, Node: "edge-1"}
-	r.Met(&session.CorruptError{Key: []byte("f/" + fixture.Space + "\x00" + string(m.Origin()))})
+	r.Met(&session.CorruptError{Key: []byte("f/" + syncfixture.Space + "\x00" + string(m.Origin()))})
 	if b.tries > 2*repair.MaxTries || len(r.Open()) != 1 {
 		t.Errorf("%d tries, damaged still %q", b.tries, r.Open())
 	}
@@ -248,13 +248,13 @@ func (m *mender) Wall() uint64 { return 0 }
 
 func TestRepairOf(t *testing.T) {
 	t.Parallel()
-	f := protocol.Feed{Space: fixture.Space, Origin: "edge-1~a"}
+	f := protocol.Feed{Space: syncfixture.Space, Origin: "edge-1~a"}
 	got, err := repair.PlanFor(session.OpKey(f.Space, f.Origin, 0x0100))
 	if want := (repair.Plan{Op: &protocol.OpAsk{Feed: f, Seq: 0x0100}}); err != nil || !reflect.DeepEqual(got, want) {
 		t.Errorf("RepairOf an op = %+v, %v, want %+v", got, err, want)
 	}
-	got, err = repair.PlanFor(append(session.Prefix(fixture.Space, "s"), "m"...))
-	if want := (repair.Plan{Space: fixture.Space, Session: "s"}); err != nil || got != want {
+	got, err = repair.PlanFor(append(session.Prefix(syncfixture.Space, "s"), "m"...))
+	if want := (repair.Plan{Space: syncfixture.Space, Session: "s"}); err != nil || got != want {
 		t.Errorf("RepairOf a session's record = %+v, %v, want %+v", got, err, want)
 	}
 	for _, key := range []string{"n/origin", "f/shop\x00edge-1~a", "x/12345678\x00shop\x00s"} {
@@ -273,13 +273,13 @@ func TestRepairOf(t *testing.T) {
 // TestRestoreOp mends an op from another replica's answer, and from nothing else.
 func TestRestoreOp(t *testing.T) {
 	t.Parallel()
-	p, other := fixture.NewPeer(t, "edge-1"), fixture.NewPeer(t, "core-1")
+	p, other := syncfixture.NewPeer(t, "edge-1"), syncfixture.NewPeer(t, "core-1")
 	p.Talk("s", 4)
 	f := p.Feed()
 	other.MustIngest(p.Frame(f, 1, 9))
 	p.Rot(f, 3)
 	ask := protocol.OpAsk{Feed: f, Seq: 3}
-	answerOf := func(who *fixture.Peer, ask protocol.OpAsk) (answer []byte, err error) {
+	answerOf := func(who *syncfixture.Peer, ask protocol.OpAsk) (answer []byte, err error) {
 		who.MustView(func(r session.Reader) error {
 			answer, err = repair.AnswerOp(r, ask)
 			return nil
@@ -310,10 +310,10 @@ func TestRestoreOp(t *testing.T) {
 		want   error
 	}{
 		{"another op", wrong, protocol.ErrUnexpected},
-		{"more than the op", fixture.Encode(t, protocol.Upload{Frame: *other.Frame(f, 2, 2)}), protocol.ErrUnexpected},
+		{"more than the op", syncfixture.Encode(t, protocol.Upload{Frame: *other.Frame(f, 2, 2)}), protocol.ErrUnexpected},
 		{"a damaged answer", damaged, protocol.ErrChecksum},
-		{"another message", fixture.Encode(t, ask), protocol.ErrUnexpected},
-		{"a forged op", fixture.Encode(t, protocol.Upload{Frame: forged}), replica.ErrFork},
+		{"another message", syncfixture.Encode(t, ask), protocol.ErrUnexpected},
+		{"a forged op", syncfixture.Encode(t, protocol.Upload{Frame: forged}), replica.ErrFork},
 		{"the op", sound, nil},
 	} {
 		err := p.Disk.Update(func(tx session.Tx) error { return repair.RestoreOp(tx, "edge-1", ask, c.answer) })
@@ -330,13 +330,13 @@ func TestRestoreOp(t *testing.T) {
 func TestRebuildSession(t *testing.T) {
 	t.Parallel()
 	for _, kind := range []string{"m", "l"} {
-		p := fixture.NewPeer(t, "edge-1")
+		p := syncfixture.NewPeer(t, "edge-1")
 		p.Talk("s", 4)
 		p.Talk("t", 1)
 		before := p.Digest()
 		var key []byte
 		p.MustView(func(r session.Reader) error {
-			for e, err := range r.Scan(append(session.Prefix(fixture.Space, "s"), kind...), nil, false) {
+			for e, err := range r.Scan(append(session.Prefix(syncfixture.Space, "s"), kind...), nil, false) {
 				if err != nil {
 					return err
 				}
@@ -362,24 +362,24 @@ func TestRebuildSession(t *testing.T) {
 // damaged both, the op comes back first and then the session.
 func TestRepairOfAnOpAndItsSession(t *testing.T) {
 	t.Parallel()
-	p, other := fixture.NewPeer(t, "edge-1"), fixture.NewPeer(t, "core-1")
+	p, other := syncfixture.NewPeer(t, "edge-1"), syncfixture.NewPeer(t, "core-1")
 	p.Talk("s", 4)
 	other.MustIngest(p.Frame(p.Feed(), 1, 9))
 	before := p.Digest()
-	slot := append(append(session.Prefix(fixture.Space, "s"), 'l'), 0, 0, 0, 0, 0, 0, 0, 4)
+	slot := append(append(session.Prefix(syncfixture.Space, "s"), 'l'), 0, 0, 0, 0, 0, 0, 0, 4)
 	if !p.Disk.Rot(slot, rand.New(rand.NewPCG(3, 4))) {
 		t.Fatal("no slot 4")
 	}
 	p.Rot(p.Feed(), 2)
 	rebuild := func() error {
-		return p.Disk.Update(func(tx session.Tx) error { return repair.RebuildSession(tx, fixture.Space, "s") })
+		return p.Disk.Update(func(tx session.Tx) error { return repair.RebuildSession(tx, syncfixture.Space, "s") })
 	}
 	if err := rebuild(); !errors.Is(err, session.ErrCorrupt) {
 		t.Errorf("RebuildSession without the op = %v, want ErrCorrupt", err)
 	}
 	ask := protocol.OpAsk{Feed: p.Feed(), Seq: 2}
 	p.MustUpdate(func(tx session.Tx) error {
-		return repair.RestoreOp(tx, "edge-1", ask, fixture.Encode(t, protocol.Upload{Frame: *other.Frame(p.Feed(), 2, 1)}))
+		return repair.RestoreOp(tx, "edge-1", ask, syncfixture.Encode(t, protocol.Upload{Frame: *other.Frame(p.Feed(), 2, 1)}))
 	})
 	if err := rebuild(); err != nil {
 		t.Errorf("RebuildSession = %v", err)
@@ -393,11 +393,11 @@ func TestRepairOfAnOpAndItsSession(t *testing.T) {
 // the op is another node's, and the history before the fold is the same.
 func TestRestoreFromAFoldBeyondTheHead(t *testing.T) {
 	t.Parallel()
-	p := fixture.NewHost(t, "edge-1")
+	p := syncfixture.NewHost(t, "edge-1")
 	for _, text := range []string{"a", "b", "c"} {
-		p.Open(fixture.Space, text)
+		p.Open(syncfixture.Space, text)
 	}
-	ask := protocol.OpAsk{Feed: protocol.Feed{Space: fixture.Space, Origin: p.Origin()}, Seq: 3}
+	ask := protocol.OpAsk{Feed: protocol.Feed{Space: syncfixture.Space, Origin: p.Origin()}, Seq: 3}
 	var same protocol.Chain
 	if err := p.Disk.View(func(r session.Reader) (err error) {
 		same, _, err = replica.ChainAt(r, ask.Feed, 1)
@@ -405,7 +405,7 @@ func TestRestoreFromAFoldBeyondTheHead(t *testing.T) {
 	}); err != nil {
 		t.Fatal(err)
 	}
-	if !p.Disk.Rot(session.OpKey(fixture.Space, ask.Origin, ask.Seq), rand.New(rand.NewPCG(1, 2))) {
+	if !p.Disk.Rot(session.OpKey(syncfixture.Space, ask.Origin, ask.Seq), rand.New(rand.NewPCG(1, 2))) {
 		t.Fatal("no record is damaged")
 	}
 	for _, c := range []struct {
@@ -422,7 +422,7 @@ func TestRestoreFromAFoldBeyondTheHead(t *testing.T) {
 		fold := protocol.Frame{Feed: ask.Feed, From: 2, Folded: 20, Prev: c.before, Last: protocol.Chain{2}}
 		var repaired bool
 		err := p.Disk.Clone().Update(func(tx session.Tx) (err error) {
-			if err = repair.RestoreOpFrom(tx, c.node, ask, fixture.Encode(t, protocol.Upload{Frame: fold}), c.fromCore); err == nil {
+			if err = repair.RestoreOpFrom(tx, c.node, ask, syncfixture.Encode(t, protocol.Upload{Frame: fold}), c.fromCore); err == nil {
 				repaired, err = repair.Outdated(tx, ask)
 			}
 			return err

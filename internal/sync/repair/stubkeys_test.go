@@ -7,8 +7,8 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/views"
-	"github.com/causeway-sync/causeway/internal/sync/fixture"
 	"github.com/causeway-sync/causeway/internal/sync/writes"
+	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 )
 
 // TestKeysInStubsAfterRemoval: a retry under the key of a message in a stub gets the answer that it gets at a node with
@@ -39,7 +39,7 @@ func TestKeysInStubsAfterRemoval(t *testing.T) {
 			t.Parallel()
 			core := longTalk(t, 20)
 			thin, whole := downloaded(core, future), downloaded(core, 0)
-			for _, p := range []*fixture.Peer{whole, thin} {
+			for _, p := range []*syncfixture.Peer{whole, thin} {
 				p.WallTime = core.WallTime + 1000
 				retry := numbered("s", 4)
 				retry.Request, retry.Waited = c.request, session.Waited{Age: c.tried, Tried: c.tried}

@@ -5,7 +5,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/views"
-	"github.com/causeway-sync/causeway/internal/sync/fixture"
+	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 )
 
 // coldCache is a reader with a read cache that keeps nothing.
@@ -28,7 +28,7 @@ func TestCachedReadFindsAMessageInAStub(t *testing.T) {
 	idOf := func(_ string, m *session.Message) (string, int) { return m.ID, len(m.ID) }
 	var got string
 	withCore(thin, core, func(tx session.Tx) error {
-		for id, err := range views.MapMessages(coldCache{tx}, fixture.Space, "s", []string{"m5"}, "ids", idOf) {
+		for id, err := range views.MapMessages(coldCache{tx}, syncfixture.Space, "s", []string{"m5"}, "ids", idOf) {
 			if err != nil {
 				return err
 			}

@@ -11,31 +11,31 @@ import (
 	"github.com/causeway-sync/causeway/internal/session/retention"
 	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/sync/changelog"
-	"github.com/causeway-sync/causeway/internal/sync/fixture"
+	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 )
 
-func scrub(p *fixture.Peer, id string) {
+func scrub(p *syncfixture.Peer, id string) {
 	p.T.Helper()
 	p.MustUpdate(func(tx session.Tx) error {
-		held, err := session.Vector(tx, fixture.Space, id)
+		held, err := session.Vector(tx, syncfixture.Space, id)
 		for done := (retention.Scrubbed{More: true}); done.More && err == nil; {
-			done, err = retention.Scrub(tx, fixture.Space, id, held, 100)
+			done, err = retention.Scrub(tx, syncfixture.Space, id, held, 100)
 		}
 		return err
 	})
 }
 
-func messageIDs(p *fixture.Peer) (ids []string) {
+func messageIDs(p *syncfixture.Peer) (ids []string) {
 	p.T.Helper()
 	p.MustView(func(r session.Reader) error {
-		page, _, err := views.Messages(r, fixture.Space, "s", session.Query{})
+		page, _, err := views.Messages(r, syncfixture.Space, "s", session.Query{})
 		ids = enginetest.IDsOf(page)
 		return err
 	})
 	return ids
 }
 
-func mustLack(p *fixture.Peer, text string) {
+func mustLack(p *syncfixture.Peer, text string) {
 	p.T.Helper()
 	for key, value := range p.Records() {
 		if bytes.Contains(value, []byte(text)) {
@@ -81,7 +81,7 @@ func TestClearingAfterAnEmptiedMessage(t *testing.T) {
 	t.Parallel()
 	core := longTalk(t, 200)
 	thin := downloaded(core, future)
-	core.Must("s", fixture.Say("missed"))
+	core.Must("s", syncfixture.Say("missed"))
 	core.Must("s", session.ClearSession{})
 	scrub(core, "s")
 	download(thin, core, 0)
@@ -106,7 +106,7 @@ func TestReplacementBesideStubs(t *testing.T) {
 		}
 	}
 	download(core, thin, 0)
-	for _, p := range []*fixture.Peer{thin, core} {
+	for _, p := range []*syncfixture.Peer{thin, core} {
 		if got := messageIDs(p); !slices.Equal(got, []string{"m5"}) {
 			t.Errorf("%s has the messages %v", p.ID.Node, got)
 		}
@@ -128,7 +128,7 @@ func TestClearListsStubs(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	core.Must("s", fixture.Say("beside"))
+	core.Must("s", syncfixture.Say("beside"))
 	download(thin, core, 0)
 	download(core, thin, 0)
 	scrub(core, "s")
@@ -136,7 +136,7 @@ func TestClearListsStubs(t *testing.T) {
 	var page []session.Change
 	follower := changelog.Follower{Covered: func() (bool, error) { return true, nil }, SkipAway: true}
 	follow := func(tx session.Tx) (err error) {
-		page, _, err = changelog.WithNotices(tx, fixture.Space, follower, []session.Change{session.ChangeOf(&removal)}, 0)
+		page, _, err = changelog.WithNotices(tx, syncfixture.Space, follower, []session.Change{session.ChangeOf(&removal)}, 0)
 		return err
 	}
 	thin.MustUpdate(follow)
@@ -166,7 +166,7 @@ func TestReuseListsExpiredStubs(t *testing.T) {
 
 	follower := changelog.Follower{Covered: func() (bool, error) { return true, nil }}
 	follow := func(tx session.Tx) error {
-		page, _, err := changelog.WithNotices(tx, fixture.Space, follower, []session.Change{session.ChangeOf(&removal)}, 0)
+		page, _, err := changelog.WithNotices(tx, syncfixture.Space, follower, []session.Change{session.ChangeOf(&removal)}, 0)
 		if err == nil && (len(page) != 1 || len(page[0].Removed) != messages) {
 			t.Errorf("got %d changes, the first with %d ids; want one with %d", len(page), len(page[0].Removed), messages)
 		}
@@ -185,7 +185,7 @@ func TestClearedStubsAreEmptiedWhenFetched(t *testing.T) {
 	thin.Must("s", session.ClearSession{})
 	scrub(thin, "s")
 	withCore(thin, core, func(tx session.Tx) error {
-		_, _, err := views.Messages(tx, fixture.Space, "other", session.Query{Last: 10})
+		_, _, err := views.Messages(tx, syncfixture.Space, "other", session.Query{Last: 10})
 		return err
 	})
 	scrub(thin, "s")
@@ -205,8 +205,8 @@ func TestRandomSessionsAreClearedBesideStubs(t *testing.T) {
 		thin.Must("0", session.ClearSession{})
 		core.Must("1", session.ClearSession{})
 		for _, id := range []string{"0", "1"} {
-			thin.Must(id, fixture.Say("at the edge"))
-			core.Must(id, fixture.Say("at the core"))
+			thin.Must(id, syncfixture.Say("at the edge"))
+			core.Must(id, syncfixture.Say("at the core"))
 		}
 		download(thin, core, 0)
 		download(core, thin, 0)

@@ -16,13 +16,13 @@ import (
 	"github.com/causeway-sync/causeway/internal/session/retention"
 	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/sync/delivery"
-	"github.com/causeway-sync/causeway/internal/sync/fixture"
 	"github.com/causeway-sync/causeway/internal/sync/ingest"
 	"github.com/causeway-sync/causeway/internal/sync/purge"
 	"github.com/causeway-sync/causeway/internal/sync/repair"
 	"github.com/causeway-sync/causeway/internal/sync/storeread"
 	"github.com/causeway-sync/causeway/internal/sync/sweep"
 	"github.com/causeway-sync/causeway/internal/sync/writes"
+	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
@@ -30,11 +30,11 @@ import (
 
 // nextDelivery returns the next frames of a node for p as they come off the wire, and their size there. Sessions that were
 // idle before a time come as stubs and outlines.
-func nextDelivery(p *fixture.Peer, from *fixture.Peer, before uint64) (frames []*protocol.Frame, size int) {
+func nextDelivery(p *syncfixture.Peer, from *syncfixture.Peer, before uint64) (frames []*protocol.Frame, size int) {
 	p.T.Helper()
-	ask := protocol.ReadMissing{Space: fixture.Space, MaxOps: protocol.MaxDeliverOps, MaxBytes: protocol.FirstFrameBytes, Sparse: true}
+	ask := protocol.ReadMissing{Space: syncfixture.Space, MaxOps: protocol.MaxDeliverOps, MaxBytes: protocol.FirstFrameBytes, Sparse: true}
 	p.MustView(func(r session.Reader) (err error) {
-		ask.After, err = replica.Vector(r, fixture.Space)
+		ask.After, err = replica.Vector(r, syncfixture.Space)
 		return err
 	})
 	from.MustView(func(r session.Reader) error {
@@ -58,7 +58,7 @@ func nextDelivery(p *fixture.Peer, from *fixture.Peer, before uint64) (frames []
 }
 
 // download takes all that another node has, and returns the bytes on the wire.
-func download(p *fixture.Peer, from *fixture.Peer, before uint64) (total int) {
+func download(p *syncfixture.Peer, from *syncfixture.Peer, before uint64) (total int) {
 	p.T.Helper()
 	for frames, size := nextDelivery(p, from, before); size > 0; frames, size = nextDelivery(p, from, before) {
 		if _, refused := p.MustIngest(frames...); errors.Join(refused...) != nil {
@@ -69,20 +69,20 @@ func download(p *fixture.Peer, from *fixture.Peer, before uint64) (total int) {
 	return total
 }
 
-func downloaded(from *fixture.Peer, before uint64) *fixture.Peer {
-	p := fixture.NewPeer(from.T, "edge-9")
+func downloaded(from *syncfixture.Peer, before uint64) *syncfixture.Peer {
+	p := syncfixture.NewPeer(from.T, "edge-9")
 	download(p, from, before)
 	return p
 }
 
 // shed leaves out all that a sweep would.
-func shed(p *fixture.Peer) {
+func shed(p *syncfixture.Peer) {
 	p.T.Helper()
 	p.MustUpdate(func(tx session.Tx) error {
 		list, _, damage, err := new(sweep.IdleSessions).Next(tx, future, func(string, vclock.Dot) bool { return true })
 		for _, one := range list {
 			for more := true; more && err == nil; {
-				more, err = retention.Shed(tx, fixture.Space, one.Session, one.Version, future, purge.PurgeBatch)
+				more, err = retention.Shed(tx, syncfixture.Space, one.Session, one.Version, future, purge.PurgeBatch)
 			}
 		}
 		return errors.Join(damage, err)
@@ -90,7 +90,7 @@ func shed(p *fixture.Peer) {
 }
 
 // countGaps lists the keys of a node's gaps, and counts their ops.
-func countGaps(p *fixture.Peer) (keys []string, ops int) {
+func countGaps(p *syncfixture.Peer) (keys []string, ops int) {
 	for key, value := range p.Records() {
 		if rec, err := session.ParseRecord([]byte(key), value); strings.HasPrefix(key, "o/") && err == nil && rec.InGap() {
 			keys, ops = append(keys, key), ops+int(rec.Fold.Last-rec.Fold.First)+1
@@ -103,7 +103,7 @@ func countGaps(p *fixture.Peer) (keys []string, ops int) {
 // linked is the [Host] of an edge that reaches a core node.
 type linked struct {
 	repair.Host
-	edge, core *fixture.Peer
+	edge, core *syncfixture.Peer
 	met        *[]*session.CorruptError
 }
 
@@ -134,7 +134,7 @@ func (l linked) FetchContents(ask protocol.ContentsAsk, then func([]byte, error)
 }
 
 // withCore runs a transaction as a client's request does, and fetches from core what it lacks.
-func withCore(p *fixture.Peer, core *fixture.Peer, do func(session.Tx) error) {
+func withCore(p *syncfixture.Peer, core *syncfixture.Peer, do func(session.Tx) error) {
 	p.T.Helper()
 	var met []*session.CorruptError
 	repairs := repair.Repairer{Host: linked{edge: p, core: core, met: &met}, Node: p.ID.Node}
@@ -153,7 +153,7 @@ func withCore(p *fixture.Peer, core *fixture.Peer, do func(session.Tx) error) {
 
 // readFeeds reads all ops, as a follower of the space does.
 func readFeeds(tx session.Tx) error {
-	frames, _, _, err := replica.Missing(tx, fixture.Space, vclock.Vector{}, replica.Budget{Ops: 1 << 20, Bytes: 1 << 30})
+	frames, _, _, err := replica.Missing(tx, syncfixture.Space, vclock.Vector{}, replica.Budget{Ops: 1 << 20, Bytes: 1 << 30})
 	for _, f := range frames {
 		err = errors.Join(err, f.Verify())
 	}
@@ -161,13 +161,13 @@ func readFeeds(tx session.Tx) error {
 }
 
 func readSessions(tx session.Tx) error {
-	_, _, err := views.SpaceDigest(tx, fixture.Space)
+	_, _, err := views.SpaceDigest(tx, syncfixture.Space)
 	return err
 }
 
 // mustMatch compares the records of the sessions of two nodes, but for the notes of the sweep. Of the heads it compares the
 // format, which earlier releases must be able to read again.
-func mustMatch(p *fixture.Peer, whole *fixture.Peer) {
+func mustMatch(p *syncfixture.Peer, whole *syncfixture.Peer) {
 	p.T.Helper()
 	for _, key := range differing(p, whole) {
 		if strings.HasPrefix(key, "s/") && (!strings.HasSuffix(key, "\x00m") || p.Records()[key][0] != whole.Records()[key][0]) {
@@ -179,18 +179,18 @@ func mustMatch(p *fixture.Peer, whole *fixture.Peer) {
 	}
 }
 
-func documents(p *fixture.Peer) (docs []session.Document) {
+func documents(p *syncfixture.Peer) (docs []session.Document) {
 	p.T.Helper()
 	p.MustView(func(r session.Reader) (err error) {
-		docs, _, err = listing.List(r, fixture.Space, listing.ListQuery{Limit: 100})
+		docs, _, err = listing.List(r, syncfixture.Space, listing.ListQuery{Limit: 100})
 		return err
 	})
 	return docs
 }
 
 // randomTalk has two nodes write to three sessions, and returns a node with all of it.
-func randomTalk(t *testing.T, rng *rand.Rand) *fixture.Peer {
-	nodes, core := []*fixture.Peer{fixture.NewPeer(t, "edge-1"), fixture.NewPeer(t, "edge-2")}, fixture.NewPeer(t, "core-1")
+func randomTalk(t *testing.T, rng *rand.Rand) *syncfixture.Peer {
+	nodes, core := []*syncfixture.Peer{syncfixture.NewPeer(t, "edge-1"), syncfixture.NewPeer(t, "edge-2")}, syncfixture.NewPeer(t, "core-1")
 	var at [3]int
 	ids := map[string][]string{}
 	for i := range at {
@@ -282,8 +282,8 @@ func TestStubsMakeTheSameSessions(t *testing.T) {
 }
 
 // longTalk returns a node with two interleaved sessions, "s" and "other", of n messages each, which have ids and keys.
-func longTalk(t *testing.T, n int) *fixture.Peer {
-	p := fixture.NewPeer(t, "edge-1")
+func longTalk(t *testing.T, n int) *syncfixture.Peer {
+	p := syncfixture.NewPeer(t, "edge-1")
 	p.Must("s", session.OpenSession{})
 	p.Must("other", session.OpenSession{})
 	for i := range 2 * n {
@@ -296,13 +296,13 @@ func longTalk(t *testing.T, n int) *fixture.Peer {
 
 func numbered(id string, i int) session.Command {
 	d := session.Draft{ID: fmt.Sprint("m", i), Role: []string{"user", "assistant"}[i%2], Content: long("said in " + id)}
-	return session.Command{Space: fixture.Space, Session: id, Key: fmt.Sprint("key", i), Do: session.Append{Messages: []session.Draft{d}}}
+	return session.Command{Space: syncfixture.Space, Session: id, Key: fmt.Sprint("key", i), Do: session.Append{Messages: []session.Draft{d}}}
 }
 
 func TestBytesOfOldMessages(t *testing.T) {
 	t.Parallel()
 	const messages = 2000
-	core, fresh := longTalk(t, messages/2), fixture.NewPeer(t, "edge-9")
+	core, fresh := longTalk(t, messages/2), syncfixture.NewPeer(t, "edge-9")
 	wire, old := download(fresh, core, future), downloaded(core, 0)
 	shed(old)
 	if wire > 25*messages || fresh.Disk.Bytes() > 30*messages || old.Disk.Bytes() > 40*messages {
@@ -316,12 +316,12 @@ func TestWritesBesideStubs(t *testing.T) {
 	t.Parallel()
 	core := longTalk(t, 20)
 	thin, whole := downloaded(core, future), downloaded(core, 0)
-	for _, p := range []*fixture.Peer{thin, whole} {
-		p.Must("s", fixture.Say("goes on"))
+	for _, p := range []*syncfixture.Peer{thin, whole} {
+		p.Must("s", syncfixture.Say("goes on"))
 		p.Must("s", session.EditMessage{ID: "m5", Content: long("edited")})
 		p.Must("s", session.RedactMessage{ID: "m7"})
 		p.Must("s", session.Append{Messages: []session.Draft{{Role: "user", Parent: new("m9"), Content: long("branch")}}})
-		p.Must("s", fixture.Say("on the branch"))
+		p.Must("s", syncfixture.Say("on the branch"))
 		if _, err := p.Write(session.Command{Session: "s", Do: numbered("s", 4).Do}); !errors.Is(err, session.ErrMessageExists) {
 			t.Errorf("the id of an old message: %v, want ErrMessageExists", err)
 		}
@@ -343,7 +343,7 @@ func TestWritesBesideStubs(t *testing.T) {
 // TestRetryElsewhere: a delivery that repeats an old message fails once, and fits after the fetch that this starts.
 func TestRetryElsewhere(t *testing.T) {
 	t.Parallel()
-	core, other := longTalk(t, 150), fixture.NewPeer(t, "edge-2")
+	core, other := longTalk(t, 150), syncfixture.NewPeer(t, "edge-2")
 	other.MustIngest(core.Frame(core.Feed(), 1, 2))
 	if _, err := other.Write(numbered("s", 4)); err != nil {
 		t.Fatal(err)
@@ -374,7 +374,7 @@ func TestGapsAreNotPassedOn(t *testing.T) {
 		}
 		return nil
 	})
-	frames, _ := nextDelivery(fixture.NewPeer(t, "edge-9"), core, future)
+	frames, _ := nextDelivery(syncfixture.NewPeer(t, "edge-9"), core, future)
 	for _, m := range []protocol.Message{protocol.Upload{Frame: *frames[0]}, protocol.Pack{Frames: []protocol.Frame{*frames[0]}}} {
 		if _, err := protocol.AppendMessage(nil, m); !errors.Is(err, protocol.ErrMalformed) {
 			t.Errorf("%T with a sparse frame: %v, want ErrMalformed", m, err)
@@ -394,7 +394,7 @@ func TestOtherOpsFillNoGap(t *testing.T) {
 		if err := replica.FillGap(tx, f, 1); !errors.Is(err, replica.ErrFork) {
 			t.Errorf("frame with another op: %v, want ErrFork", err)
 		}
-		_, err := repair.FillGapFrom(tx, fixture.Space, f.Entries, 1)
+		_, err := repair.FillGapFrom(tx, syncfixture.Space, f.Entries, 1)
 		return err
 	})
 	if !maps.EqualFunc(before, thin.Records(), bytes.Equal) {
@@ -406,12 +406,12 @@ func TestOtherOpsFillNoGap(t *testing.T) {
 func TestStubsThatDoNotFit(t *testing.T) {
 	t.Parallel()
 	core := longTalk(t, 20)
-	for name, meanwhile := range map[string]func(*fixture.Peer){
-		"ops from a neighbour": func(p *fixture.Peer) { p.MustIngest(core.Frame(core.Feed(), 3, 6)) },
-		"the same id":          func(p *fixture.Peer) { p.Must("s", numbered("s", 7).Do) },
-		"an erasure":           func(p *fixture.Peer) { p.Must("s", session.EraseSession{}) },
+	for name, meanwhile := range map[string]func(*syncfixture.Peer){
+		"ops from a neighbour": func(p *syncfixture.Peer) { p.MustIngest(core.Frame(core.Feed(), 3, 6)) },
+		"the same id":          func(p *syncfixture.Peer) { p.Must("s", numbered("s", 7).Do) },
+		"an erasure":           func(p *syncfixture.Peer) { p.Must("s", session.EraseSession{}) },
 	} {
-		p := fixture.NewPeer(t, "edge-9")
+		p := syncfixture.NewPeer(t, "edge-9")
 		p.MustIngest(core.Frame(core.Feed(), 1, 2))
 		frames, _ := nextDelivery(p, core, future)
 		meanwhile(p)
@@ -430,7 +430,7 @@ func TestStubsThatDoNotFit(t *testing.T) {
 func TestRemovalBesideStubs(t *testing.T) {
 	t.Parallel()
 	purge := func(tx session.Tx) error {
-		_, err := purge.Step(tx, replica.Gone{Space: fixture.Space, Session: "s"})
+		_, err := purge.Step(tx, replica.Gone{Space: syncfixture.Space, Session: "s"})
 		return err
 	}
 	for i := range 4 {
@@ -469,11 +469,11 @@ func TestForgottenGapsAreFolded(t *testing.T) {
 		}
 		thin.Must(id, session.EraseSession{Forget: true})
 		thin.MustUpdate(func(tx session.Tx) error {
-			_, err := purge.Step(tx, replica.Gone{Space: fixture.Space, Session: id})
+			_, err := purge.Step(tx, replica.Gone{Space: syncfixture.Space, Session: id})
 			return err
 		})
 	}
-	if frames, _ := nextDelivery(fixture.NewPeer(t, "edge-2"), thin, 0); frames[0].Folded != 82 || frames[0].Head() != core.Head(core.Feed()) {
+	if frames, _ := nextDelivery(syncfixture.NewPeer(t, "edge-2"), thin, 0); frames[0].Folded != 82 || frames[0].Head() != core.Head(core.Feed()) {
 		t.Errorf("the feed begins with %+v, want one fold of it all", frames[0])
 	}
 }
@@ -481,7 +481,7 @@ func TestForgottenGapsAreFolded(t *testing.T) {
 // TestShortMessagesStay: a session without a message that is long enough for an outline stays readable.
 func TestShortMessagesStay(t *testing.T) {
 	t.Parallel()
-	core := fixture.NewPeer(t, "edge-1")
+	core := syncfixture.NewPeer(t, "edge-1")
 	core.Talk("s", 10)
 	p := downloaded(core, future)
 	shed(p)
@@ -501,15 +501,15 @@ func TestOutlinesBecomeStubs(t *testing.T) {
 func TestRepeatedPatchBesideStubs(t *testing.T) {
 	t.Parallel()
 	core := longTalk(t, 0)
-	other := fixture.NewPeer(t, "edge-2")
+	other := syncfixture.NewPeer(t, "edge-2")
 	download(other, core, 0)
-	for _, p := range []*fixture.Peer{core, other} {
+	for _, p := range []*syncfixture.Peer{core, other} {
 		if _, err := p.Write(session.Command{Session: "s", Key: "k", Do: session.PatchContext{Patch: []byte(`{"a":1}`)}}); err != nil {
 			t.Fatal(err)
 		}
 	}
 	for range 10 {
-		core.Must("s", fixture.Say(strings.Repeat("since", 20)))
+		core.Must("s", syncfixture.Say(strings.Repeat("since", 20)))
 	}
 	thin := downloaded(core, future)
 	download(thin, other, 0)
@@ -522,14 +522,14 @@ func TestRepeatedPatchBesideStubs(t *testing.T) {
 // TestLateOpsInGaps: messages that the node which forgot their session had not seen are fetched and kept.
 func TestLateOpsInGaps(t *testing.T) {
 	t.Parallel()
-	core, forgetter := longTalk(t, 20), fixture.NewPeer(t, "core-2")
+	core, forgetter := longTalk(t, 20), syncfixture.NewPeer(t, "core-2")
 	forgetter.MustIngest(core.Frame(core.Feed(), 1, 12))
 	forgetter.Must("s", session.EraseSession{Forget: true})
 	thin := downloaded(core, future)
-	for _, p := range []*fixture.Peer{core, thin} {
+	for _, p := range []*syncfixture.Peer{core, thin} {
 		download(p, forgetter, 0)
 		withCore(p, core, func(tx session.Tx) error {
-			_, err := purge.Step(tx, replica.Gone{Space: fixture.Space, Session: "s"})
+			_, err := purge.Step(tx, replica.Gone{Space: syncfixture.Space, Session: "s"})
 			return err
 		})
 		late := p.Records()

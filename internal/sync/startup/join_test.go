@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/fixture"
 	"github.com/causeway-sync/causeway/internal/sync/origins"
+	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 )
 
 func TestOnlyATrialChangesItsCluster(t *testing.T) {
@@ -17,10 +17,10 @@ func TestOnlyATrialChangesItsCluster(t *testing.T) {
 		want    error
 	}{{"other", false, nil}, {unnamedCluster, false, nil}, {unnamedCluster, true, origins.ErrWrongNode},
 		{"other", true, origins.ErrWrongNode}, {"acme", true, origins.ErrWrongNode}} {
-		p := fixture.NewPeer(t, "laptop")
+		p := syncfixture.NewPeer(t, "laptop")
 		p.Talk("own", 1)
 		if c.synced {
-			other := fixture.NewPeer(t, "till-2")
+			other := syncfixture.NewPeer(t, "till-2")
 			other.Talk("theirs", 1)
 			p.TakeAll(other)
 		}

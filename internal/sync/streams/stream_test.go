@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/fixture"
+	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
@@ -17,7 +17,7 @@ import (
 
 // streamStub is a core node's store that says of each frame why it is refused.
 type streamStub struct {
-	*fixture.Host
+	*syncfixture.Host
 	refuse func(f *protocol.Frame) error
 	commit []string // the frames of each commit, and the position kept with them
 	events []string
@@ -64,9 +64,9 @@ func (s *streamStub) Refused(*protocol.Frame, error) {}
 func TestStreamPositions(t *testing.T) {
 	t.Parallel()
 	const ops = 100
-	s := &streamStub{Host: fixture.NewHost(t, "core-1"), refuse: func(*protocol.Frame) error { return nil }}
+	s := &streamStub{Host: syncfixture.NewHost(t, "core-1"), refuse: func(*protocol.Frame) error { return nil }}
 	for i := range ops {
-		s.Open(fixture.Space, fmt.Sprint("s", i))
+		s.Open(syncfixture.Space, fmt.Sprint("s", i))
 	}
 	each := MaxCoreIngestOps / ops
 	var msgs []Message
@@ -90,10 +90,10 @@ func TestStreamPositions(t *testing.T) {
 func TestRefusedFrames(t *testing.T) {
 	t.Parallel()
 	why := map[vclock.Seq]error{1: replica.ErrFork, 3: replica.ErrGap, 4: errors.New("other")}
-	s := &streamStub{Host: fixture.NewHost(t, "core-1"), refuse: func(f *protocol.Frame) error { return why[f.From] }}
+	s := &streamStub{Host: syncfixture.NewHost(t, "core-1"), refuse: func(f *protocol.Frame) error { return why[f.From] }}
 	var msgs []Message
 	for i := range vclock.Seq(4) {
-		s.Open(fixture.Space, fmt.Sprint("s", i))
+		s.Open(syncfixture.Space, fmt.Sprint("s", i))
 		msgs = append(msgs, message(s.Host, uint64(i+1), i+1, 1))
 	}
 	msgs[2].Missing = 5
@@ -107,10 +107,10 @@ func TestRefusedFrames(t *testing.T) {
 // TestDroppedMessage: after a message that is no frame, the node asks its peers for what the message held.
 func TestDroppedMessage(t *testing.T) {
 	t.Parallel()
-	s := &streamStub{Host: fixture.NewHost(t, "core-1"), refuse: func(*protocol.Frame) error { return nil }}
+	s := &streamStub{Host: syncfixture.NewHost(t, "core-1"), refuse: func(*protocol.Frame) error { return nil }}
 	var msgs []Message
 	for i := range vclock.Seq(2) {
-		s.Open(fixture.Space, fmt.Sprint("s", i))
+		s.Open(syncfixture.Space, fmt.Sprint("s", i))
 		msgs = append(msgs, message(s.Host, uint64(i+1), i+1, 1))
 	}
 	msgs[1].Data[len(msgs[1].Data)/2] ^= 1
@@ -123,7 +123,7 @@ func TestDroppedMessage(t *testing.T) {
 
 func TestPosition(t *testing.T) {
 	t.Parallel()
-	p := fixture.NewPeer(t, "core-1")
+	p := syncfixture.NewPeer(t, "core-1")
 	at := func(partition int) (got Position, err error) {
 		p.MustView(func(r session.Reader) error {
 			got, err = PositionAt(r, partition)
@@ -197,10 +197,10 @@ func TestMissingBefore(t *testing.T) {
 
 func TestDecodeFrame(t *testing.T) {
 	t.Parallel()
-	p := fixture.NewPeer(t, "edge-1")
+	p := syncfixture.NewPeer(t, "edge-1")
 	p.Talk("s", 2)
 	frame := p.Frame(p.Feed(), 1, 9)
-	sound := fixture.Encode(t, protocol.Upload{Frame: *frame})
+	sound := syncfixture.Encode(t, protocol.Upload{Frame: *frame})
 	subject := protocol.OpSubject(p.Feed(), 4)
 	got, err := DecodeFrame(subject, sound, 4)
 	if err != nil || got.Feed != p.Feed() || got.Head() != frame.Head() {
@@ -208,14 +208,14 @@ func TestDecodeFrame(t *testing.T) {
 	}
 	broken := append([]byte{}, sound...)
 	broken[9] ^= 1
-	foreign := protocol.OpSubject(protocol.Feed{Space: fixture.Space, Origin: "edge-2~a"}, 4)
+	foreign := protocol.OpSubject(protocol.Feed{Space: syncfixture.Space, Origin: "edge-2~a"}, 4)
 	for _, c := range []struct {
 		name, subject string
 		data          []byte
 		want          error
 	}{
 		{"damaged", subject, broken, protocol.ErrChecksum},
-		{"no frame", subject, fixture.Encode(t, protocol.Credit{Attachment: 1}), protocol.ErrUnexpected},
+		{"no frame", subject, syncfixture.Encode(t, protocol.Credit{Attachment: 1}), protocol.ErrUnexpected},
 		{"foreign subject", foreign, sound, protocol.ErrUnexpected},
 		{"wrong partition", "cw.op.9." + subject[len("cw.op.0."):], sound, protocol.ErrMalformed},
 	} {
@@ -251,7 +251,7 @@ func TestFill(t *testing.T) {
 // TestRefusedFrame tells the core half where the chains meet.
 func TestRefusedFrame(t *testing.T) {
 	t.Parallel()
-	p, from := fixture.NewPeer(t, "core-1"), fixture.NewPeer(t, "edge-1")
+	p, from := syncfixture.NewPeer(t, "core-1"), syncfixture.NewPeer(t, "edge-1")
 	from.Talk("s", 3)
 	f := from.Feed()
 	whole := from.Frame(f, 1, 9)
@@ -312,8 +312,8 @@ func TestGoal(t *testing.T) {
 func (*streamStub) Overruled(protocol.FeedSeq) { panic("no frame of these tests overrules") }
 
 // message puts ops of the node's feed on a stream.
-func message(s *fixture.Host, seq uint64, from vclock.Seq, ops int) Message {
+func message(s *syncfixture.Host, seq uint64, from vclock.Seq, ops int) Message {
 	s.T.Helper()
-	f := protocol.Feed{Space: fixture.Space, Origin: s.Origin()}
+	f := protocol.Feed{Space: syncfixture.Space, Origin: s.Origin()}
 	return Message{Seq: seq, Subject: protocol.OpSubject(f, 1), Data: s.Upload(from, ops)}
 }

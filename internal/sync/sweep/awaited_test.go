@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/fixture"
 	"github.com/causeway-sync/causeway/internal/sync/freeing"
+	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 )
 
 // brokenBacklog is a core node and an edge. The edge has opened "kiosk", "guest" and "own" for Ann, and has then given the
@@ -16,14 +16,14 @@ import (
 type brokenBacklog struct {
 	*labelSweeper
 	t          *testing.T
-	core, edge *fixture.Peer
+	core, edge *syncfixture.Peer
 	sweep      Sweep
 	revoked    bool
 }
 
 func newBrokenBacklog(t *testing.T) *brokenBacklog {
-	h := &labelSweeper{sweeper: &sweeper{Host: fixture.NewHost(t, "core-1"), level: true}}
-	b := &brokenBacklog{labelSweeper: h, t: t, edge: fixture.NewPeer(t, "edge-1"), core: &fixture.Peer{T: t, Disk: h.Disk, Rep: h.Rep, WallTime: h.WallTime}}
+	h := &labelSweeper{sweeper: &sweeper{Host: syncfixture.NewHost(t, "core-1"), level: true}}
+	b := &brokenBacklog{labelSweeper: h, t: t, edge: syncfixture.NewPeer(t, "edge-1"), core: &syncfixture.Peer{T: t, Disk: h.Disk, Rep: h.Rep, WallTime: h.WallTime}}
 	b.sweep = Sweep{Host: h, Node: "core-1", Erases: true, Backlogs: Backlogs{Patience: time.Hour, Wall: time.Now,
 		Since: func(string) (uint64, bool) { return 1, true }, MaySend: func(string, freeing.Wait) bool { return !b.revoked }}}
 	for _, id := range []string{"kiosk", "guest", "own"} {
@@ -35,7 +35,7 @@ func newBrokenBacklog(t *testing.T) *brokenBacklog {
 }
 
 func (b *brokenBacklog) eraseAnn() {
-	b.Do(fixture.Space, session.ErasureSession, session.EraseLabel{Label: "user=ann"})
+	b.Do(syncfixture.Space, session.ErasureSession, session.EraseLabel{Label: "user=ann"})
 }
 
 // want sweeps for a minute, and compares the refusals of the two corrected sessions. Ann's own session must be erased.
@@ -47,11 +47,11 @@ func (b *brokenBacklog) want(when string, kiosk, guest error, awaited ...string)
 	}
 	b.core.MustView(func(r session.Reader) error {
 		for id, want := range map[string]error{"kiosk": kiosk, "guest": guest, "own": session.ErrSessionErased} {
-			if _, err := session.ShownHead(r, fixture.Space, id); !errors.Is(err, want) {
+			if _, err := session.ShownHead(r, syncfixture.Space, id); !errors.Is(err, want) {
 				b.t.Errorf("%s: %s answers %v, want %v", when, id, err, want)
 			}
 		}
-		nodes, err := session.AwaitedNodes(r, fixture.Space, session.LabelHash("user=ann"))
+		nodes, err := session.AwaitedNodes(r, syncfixture.Space, session.LabelHash("user=ann"))
 		if !slices.Equal(nodes, awaited) {
 			b.t.Errorf("%s: the erasure awaits %v, want %v", when, nodes, awaited)
 		}
@@ -65,7 +65,7 @@ func TestErasureWaitsForAReplacedLabel(t *testing.T) {
 		b := newBrokenBacklog(t)
 		front := b.edge.Frame(b.edge.Feed(), 1, 3)
 		if first == "upload through a neighbour" {
-			neighbour := fixture.NewPeer(t, "edge-2")
+			neighbour := syncfixture.NewPeer(t, "edge-2")
 			neighbour.MustIngest(front)
 			front = neighbour.Frame(b.edge.Feed(), 1, 3)
 		}

@@ -5,14 +5,14 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/oldclear"
-	"github.com/causeway-sync/causeway/internal/sync/fixture"
+	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
 // interruptedCore is a core node at which frames arrive just before the next commit of a sweep.
 type interruptedCore struct {
 	*sweeper
-	peer     *fixture.Peer
+	peer     *syncfixture.Peer
 	arriving []*protocol.Frame
 }
 
@@ -38,16 +38,16 @@ func TestErasureCoversAClearingThatArrivesDuringThePurge(t *testing.T) {
 	for name, ops := range map[string]int{"with the next session": 100, "before the next session": 1} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			core, shop := fixture.NewPeer(t, "core-1"), fixture.NewPeer(t, "shop")
+			core, shop := syncfixture.NewPeer(t, "core-1"), syncfixture.NewPeer(t, "shop")
 			core.Must("ann", session.OpenSession{})
 			shop.TakeAll(core)
 			core.Must("ann", session.EraseSession{Earlier: true})
 			shop.MustUpdate(func(tx session.Tx) error {
-				_, err := shop.Rep.WriteWith(oldclear.Run, tx, shop.Moment(), session.Command{Space: fixture.Space, Session: "ann", Do: session.ClearSession{}})
+				_, err := shop.Rep.WriteWith(oldclear.Run, tx, shop.Moment(), session.Command{Space: syncfixture.Space, Session: "ann", Do: session.ClearSession{}})
 				return err
 			})
 			next := session.NextSession("ann")
-			shop.Must(next, fixture.Say("a summary of the erased conversation"))
+			shop.Must(next, syncfixture.Say("a summary of the erased conversation"))
 
 			h := &interruptedCore{sweeper: &sweeper{held: true}, peer: core, arriving: []*protocol.Frame{shop.Frame(shop.Feed(), 1, ops)}}
 			s := Sweep{Host: h, Node: "core-1", Erases: true}

@@ -7,12 +7,12 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/views"
-	"github.com/causeway-sync/causeway/internal/sync/fixture"
+	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 )
 
 // forget does what a node does in one sweep, and tells how many sessions it dealt
 // with.
-func forget(p *fixture.Peer, f *Forgetting, ran time.Duration) int {
+func forget(p *syncfixture.Peer, f *Forgetting, ran time.Duration) int {
 	p.T.Helper()
 	var fresh, due []session.Over
 	p.MustView(func(r session.Reader) (err error) {
@@ -36,7 +36,7 @@ func forget(p *fixture.Peer, f *Forgetting, ran time.Duration) int {
 // over, stays. Time during which the node was away does not count.
 func TestForgetting(t *testing.T) {
 	t.Parallel()
-	p := fixture.NewPeer(t, "core-1")
+	p := syncfixture.NewPeer(t, "core-1")
 	start := func() *Forgetting {
 		f := &Forgetting{After: time.Hour, Node: "core-1"}
 		p.MustView(f.Start)
@@ -51,11 +51,11 @@ func TestForgetting(t *testing.T) {
 	state := func(want error) {
 		t.Helper()
 		p.MustView(func(r session.Reader) error {
-			if _, err := views.View(r, fixture.Space, "s"); !errors.Is(err, want) {
+			if _, err := views.View(r, syncfixture.Space, "s"); !errors.Is(err, want) {
 				t.Errorf("s: %v, want %v", err, want)
 			}
 			for _, id := range []string{"used", "live"} {
-				if _, err := views.View(r, fixture.Space, id); err != nil {
+				if _, err := views.View(r, syncfixture.Space, id); err != nil {
 					t.Errorf("%s: %v", id, err)
 				}
 			}
@@ -87,7 +87,7 @@ func TestForgetting(t *testing.T) {
 // keeps it.
 func TestForgettingIsRefused(t *testing.T) {
 	t.Parallel()
-	p := fixture.NewPeer(t, "core-1")
+	p := syncfixture.NewPeer(t, "core-1")
 	p.Must("s", session.OpenSession{})
 	p.Must("s", session.ExpireSession{})
 	f := &Forgetting{After: time.Hour, Node: "core-1"}
@@ -101,9 +101,9 @@ func TestForgettingIsRefused(t *testing.T) {
 	if len(due) != 1 || !due[0].Expired {
 		t.Fatalf("Due = %+v", due)
 	}
-	q := fixture.NewPeer(t, "edge-1")
+	q := syncfixture.NewPeer(t, "edge-1")
 	q.MustIngest(p.Frame(p.Feed(), 1, 1))
-	q.Must("s", fixture.Say("still here"))
+	q.Must("s", syncfixture.Say("still here"))
 	p.MustIngest(q.Frame(q.Feed(), 1, 1))
 	if _, err := p.Write(f.Forget(due[0])); !errors.Is(err, session.ErrVersionMoved) {
 		t.Errorf("Forget of a session that is used: %v", err)

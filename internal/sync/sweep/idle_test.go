@@ -6,9 +6,9 @@ import (
 
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/fixture"
 	"github.com/causeway-sync/causeway/internal/sync/timesync"
 	"github.com/causeway-sync/causeway/internal/sync/writes"
+	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 )
@@ -18,7 +18,7 @@ import (
 func TestIdle(t *testing.T) {
 	t.Parallel()
 	const ttl = time.Hour
-	p := fixture.NewPeer(t, "edge-1")
+	p := syncfixture.NewPeer(t, "edge-1")
 	p.Must("talk", session.OpenSession{TTL: ttl})
 	wrong := replica.Now{Wall: uint64((1000 * ttl).Milliseconds())} // far ahead
 	minutes := func(n int) protocol.Instant { return protocol.Instant(time.Duration(n) * time.Minute) }
@@ -38,7 +38,7 @@ func TestIdle(t *testing.T) {
 	} {
 		var idle Idle
 		if c.changed >= 0 {
-			idle.Changed(minutes(c.changed), fixture.Space, "talk")
+			idle.Changed(minutes(c.changed), syncfixture.Space, "talk")
 		}
 		now := wrong
 		now.Trust = c.trust
@@ -58,15 +58,15 @@ func TestIdle(t *testing.T) {
 func TestIdleAfterLateOp(t *testing.T) {
 	t.Parallel()
 	for _, seen := range []bool{false, true} {
-		p, q := fixture.NewPeer(t, "edge-1"), fixture.NewPeer(t, "edge-2")
+		p, q := syncfixture.NewPeer(t, "edge-1"), syncfixture.NewPeer(t, "edge-2")
 		p.Must("talk", session.OpenSession{TTL: time.Hour})
 		q.MustIngest(p.All(p.Feed())...)
-		p.Must("talk", fixture.Say("by a clock that may be behind"))
+		p.Must("talk", syncfixture.Say("by a clock that may be behind"))
 		if seen {
 			q.MustIngest(p.Frame(p.Feed(), 2, 1))
 		}
 		q.MustUpdate(func(tx session.Tx) error {
-			cmd := session.Command{Space: fixture.Space, Session: "talk", Do: fixture.Say("by a clock that is right")}
+			cmd := session.Command{Space: syncfixture.Space, Session: "talk", Do: syncfixture.Say("by a clock that is right")}
 			_, err := writes.WriteIn(tx, q.Rep, replica.Now{Wall: q.WallTime + 10, Trust: clocksync.Synced}, cmd)
 			return err
 		})
@@ -85,16 +85,16 @@ func TestIdleAfterLateOp(t *testing.T) {
 // forgotten wait for as long as if they had changed then.
 func TestIdleForgets(t *testing.T) {
 	t.Parallel()
-	p := fixture.NewPeer(t, "edge-1")
+	p := syncfixture.NewPeer(t, "edge-1")
 	p.Must("talk", session.OpenSession{TTL: time.Hour})
 	var idle Idle
 	many := make([]string, MaxIdleNotes)
 	for i := range many {
 		many[i] = string(rune('a'+i%26)) + time.Duration(i).String()
 	}
-	idle.Changed(1, fixture.Space, "talk")
-	idle.Changed(protocol.Instant(30*time.Minute), fixture.Space, many...)
-	idle.Changed(protocol.Instant(50*time.Minute), fixture.Space, many...)
+	idle.Changed(1, syncfixture.Space, "talk")
+	idle.Changed(protocol.Instant(30*time.Minute), syncfixture.Space, many...)
+	idle.Changed(protocol.Instant(50*time.Minute), syncfixture.Space, many...)
 	for at, want := range map[time.Duration]int{70 * time.Minute: 0, 2 * time.Hour: 1} {
 		p.MustView(func(r session.Reader) error {
 			due, err := idle.Due(r, protocol.Instant(at), replica.Now{Wall: 1 << 45}, 0)
@@ -123,15 +123,15 @@ func TestIdleDeadline(t *testing.T) {
 		{"the node's clock may be wrong", clocksync.Synced, clocksync.Unsynced, 2 * time.Hour, time.Minute, false},
 		{"no clock is known to be right, and the time has passed", clocksync.Unsynced, clocksync.Unsynced, 2 * time.Hour, time.Hour, true},
 	} {
-		p := fixture.NewPeer(t, "edge-1")
+		p := syncfixture.NewPeer(t, "edge-1")
 		p.Must("talk", session.OpenSession{})
-		cmd := session.Command{Space: fixture.Space, Session: "talk", Do: session.SetExpiry{In: time.Hour}}
+		cmd := session.Command{Space: syncfixture.Space, Session: "talk", Do: session.SetExpiry{In: time.Hour}}
 		p.MustUpdate(func(tx session.Tx) error {
 			_, err := writes.WriteIn(tx, p.Rep, replica.Now{Wall: p.WallTime, Trust: c.set}, cmd)
 			return err
 		})
 		var idle Idle
-		idle.Changed(0, fixture.Space, "talk")
+		idle.Changed(0, syncfixture.Space, "talk")
 		p.MustView(func(r session.Reader) error {
 			now := replica.Now{Wall: p.WallTime + uint64(c.after.Milliseconds()), Trust: c.now}
 			due, err := idle.Due(r, protocol.Instant(c.ran), now, 0)
@@ -152,16 +152,16 @@ func TestIdleWhileTheClocksDisagree(t *testing.T) {
 		system, ran time.Duration // since the write; the corrected time says a year
 		want        bool
 	}{
-		{"idle time", fixture.Say("hello"), time.Minute, time.Minute, false},
+		{"idle time", syncfixture.Say("hello"), time.Minute, time.Minute, false},
 		{"deadline", session.SetExpiry{In: time.Hour}, time.Minute, time.Minute, false},
 		{"a date that was set during the dispute", session.SetExpiry{}, -year, time.Hour, false},
-		{"due by both clocks", fixture.Say("hello"), 2 * time.Hour, time.Minute, true},
-		{"the node has seen the time pass", fixture.Say("hello"), -year, time.Hour, true},
+		{"due by both clocks", syncfixture.Say("hello"), 2 * time.Hour, time.Minute, true},
+		{"the node has seen the time pass", syncfixture.Say("hello"), -year, time.Hour, true},
 	} {
-		p := fixture.NewPeer(t, "edge-1")
+		p := syncfixture.NewPeer(t, "edge-1")
 		for _, do := range []session.Action{session.OpenSession{TTL: time.Hour}, c.do} {
 			p.MustUpdate(func(tx session.Tx) error {
-				cmd := session.Command{Space: fixture.Space, Session: "talk", Do: do}
+				cmd := session.Command{Space: syncfixture.Space, Session: "talk", Do: do}
 				_, err := writes.WriteIn(tx, p.Rep, replica.Now{Wall: p.WallTime, Trust: clocksync.Synced}, cmd)
 				return err
 			})
@@ -192,18 +192,18 @@ func TestIdleAfterSourcesWereBehind(t *testing.T) {
 		waits  bool
 	}{
 		{"opened", []session.Action{idle}, -off, true},
-		{"a message", []session.Action{idle, fixture.Say("hello")}, -off, true},
+		{"a message", []session.Action{idle, syncfixture.Say("hello")}, -off, true},
 		{"a value", []session.Action{idle, session.PatchContext{Patch: []byte(`{"a":1}`)}}, -off, true},
 		{"a deadline", []session.Action{plain, session.SetExpiry{In: time.Hour}}, -off, true},
 		{"a date", []session.Action{idle, session.SetExpiry{At: began.Add(time.Hour)}}, -off, false},
 		{"the clocks agree", []session.Action{idle}, -time.Second, false},
 		{"the system clock is behind", []session.Action{idle}, off, false},
 	} {
-		p := fixture.NewPeer(t, "edge-1")
+		p := syncfixture.NewPeer(t, "edge-1")
 		now := timesync.NowAt(clocksync.Moment{Time: clocksync.Nanos(began.UnixNano()), Trust: clocksync.Synced, Offset: c.offset})
 		for _, do := range c.steps {
 			p.MustUpdate(func(tx session.Tx) error {
-				a, err := writes.WriteIn(tx, p.Rep, now, session.Command{Space: fixture.Space, Session: "talk", Do: do})
+				a, err := writes.WriteIn(tx, p.Rep, now, session.Command{Space: syncfixture.Space, Session: "talk", Do: do})
 				if err == nil && a.Ops[0].Stamp.Trust != clocksync.Synced {
 					t.Errorf("%s: %T has lost its rank: %v", c.what, do, a.Ops[0].Stamp)
 				}
@@ -227,17 +227,17 @@ func TestIdleAfterSourcesWereBehind(t *testing.T) {
 func TestIdleDeadlineBeforeTrustedWrite(t *testing.T) {
 	t.Parallel()
 	for set, want := range map[clocksync.Trust]bool{clocksync.Unsynced: false, clocksync.Synced: true} {
-		p := fixture.NewPeer(t, "edge-1")
+		p := syncfixture.NewPeer(t, "edge-1")
 		p.Must("talk", session.OpenSession{})
 		write := func(now replica.Now, do session.Action) {
 			p.MustUpdate(func(tx session.Tx) error {
-				_, err := writes.WriteIn(tx, p.Rep, now, session.Command{Space: fixture.Space, Session: "talk", Do: do})
+				_, err := writes.WriteIn(tx, p.Rep, now, session.Command{Space: syncfixture.Space, Session: "talk", Do: do})
 				return err
 			})
 		}
 		later := replica.Now{Wall: p.WallTime + uint64((2 * time.Hour).Milliseconds()), Trust: clocksync.Synced}
 		write(replica.Now{Wall: p.WallTime, Trust: set}, session.SetExpiry{In: time.Hour})
-		write(later, fixture.Say("by a clock that is right"))
+		write(later, syncfixture.Say("by a clock that is right"))
 		p.MustView(func(r session.Reader) error {
 			due, err := new(Idle).Due(r, 1, later, 0)
 			if expires := len(due) == 1; expires != want {

@@ -11,16 +11,16 @@ import (
 	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/store/memstore"
 	"github.com/causeway-sync/causeway/internal/sync/answers"
-	"github.com/causeway-sync/causeway/internal/sync/fixture"
 	"github.com/causeway-sync/causeway/internal/sync/purge"
 	"github.com/causeway-sync/causeway/internal/sync/storeread"
 	"github.com/causeway-sync/causeway/internal/sync/syncconfig"
+	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
 func (s *sweeper) overwrite(id string, times int) {
 	for range times {
-		s.Do(fixture.Space, id, session.PatchContext{Patch: fmt.Appendf(nil, `{"v":%q}`, rand.Text())})
+		s.Do(syncfixture.Space, id, session.PatchContext{Patch: fmt.Appendf(nil, `{"v":%q}`, rand.Text())})
 	}
 }
 
@@ -28,7 +28,7 @@ func (s *sweeper) wantFreed(t *testing.T, when string, want int) {
 	t.Helper()
 	freed := 0
 	err := s.View(func(r session.Reader) error {
-		changes, _, err := views.Changes(r, fixture.Space, "a", vclock.Vector{}, 0)
+		changes, _, err := views.Changes(r, syncfixture.Space, "a", vclock.Vector{}, 0)
 		for _, c := range changes {
 			if c.Type == session.ChangeReplaced {
 				freed++
@@ -44,7 +44,7 @@ func (s *sweeper) wantFreed(t *testing.T, when string, want int) {
 // A value is freed when its successor is older than the retention period and at the core. A restart keeps the time.
 func TestReplacedValuesAreFreedInTime(t *testing.T) {
 	t.Parallel()
-	h := &sweeper{Host: fixture.NewHost(t, "edge-1")}
+	h := &sweeper{Host: syncfixture.NewHost(t, "edge-1")}
 	var retention time.Duration
 	var s Sweep
 	start := func() {
@@ -58,7 +58,7 @@ func TestReplacedValuesAreFreedInTime(t *testing.T) {
 		h.ran += minutes * time.Minute
 		s.Do()
 	}
-	h.Open(fixture.Space, "a")
+	h.Open(syncfixture.Space, "a")
 	h.overwrite("a", purge.PurgeBatch+1)
 	start()
 	h.held = true
@@ -94,8 +94,8 @@ func TestWhenACoreNodeFrees(t *testing.T) {
 		"new store": {want: 1}, "never": {key: "never"}, "an edge lags": {lagging: true},
 		"upgraded": {upgraded: true}, "upgraded, always": {key: "always", upgraded: true, want: 1},
 	} {
-		h := &sweeper{Host: fixture.NewHost(t, "core-1"), held: true}
-		h.Open(fixture.Space, "a")
+		h := &sweeper{Host: syncfixture.NewHost(t, "core-1"), held: true}
+		h.Open(syncfixture.Space, "a")
 		h.overwrite("a", 2)
 		if c.upgraded {
 			if err := h.Disk.Update(func(tx session.Tx) error { return new(Forgetting).Notice(tx, nil, 0) }); err != nil {
@@ -125,17 +125,17 @@ func TestExpiredAnswersGoAndLaterOnesStay(t *testing.T) {
 					profile.WriteString(rand.Text())
 				}
 			}
-			if err := answers.Keep(tx, fixture.Space, "s", fmt.Sprint(i), fmt.Append(nil, profile.String(), i)); err != nil {
+			if err := answers.Keep(tx, syncfixture.Space, "s", fmt.Sprint(i), fmt.Append(nil, profile.String(), i)); err != nil {
 				return err
 			}
-			if err := answers.Expire(tx, fixture.Space, "s", []string{fmt.Sprint(i - young)}); err != nil {
+			if err := answers.Expire(tx, syncfixture.Space, "s", []string{fmt.Sprint(i - young)}); err != nil {
 				return err
 			}
-			if oldest, err := answers.Get(tx, fixture.Space, "s", fmt.Sprint(max(i-young+1, 0))); oldest == nil {
+			if oldest, err := answers.Get(tx, syncfixture.Space, "s", fmt.Sprint(max(i-young+1, 0))); oldest == nil {
 				return fmt.Errorf("after write %d an answer is gone before its time: %v", i, err)
 			}
 		}
-		all, err := storeread.EntriesAt(tx, answers.Prefix(fixture.Space, "s"))
+		all, err := storeread.EntriesAt(tx, answers.Prefix(syncfixture.Space, "s"))
 		if len(all) != young+3 { // one expired base, and the two records that name bases
 			t.Errorf("%d records are kept for %d answers", len(all), young)
 		}

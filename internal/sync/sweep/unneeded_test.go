@@ -7,8 +7,8 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/changefeed"
-	"github.com/causeway-sync/causeway/internal/sync/fixture"
 	"github.com/causeway-sync/causeway/internal/sync/storeread"
+	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -41,18 +41,18 @@ func TestExpiredSessionGoesWhenNothingNeedsIt(t *testing.T) {
 		"an edge is away":                 {},
 		"an edge may not have the expiry": {reported: time.Minute},
 	} {
-		h := &sweeper{Host: fixture.NewHost(t, "core-1"), held: true, level: !c.behind}
+		h := &sweeper{Host: syncfixture.NewHost(t, "core-1"), held: true, level: !c.behind}
 		for i := range SweepBatch + 1 {
-			h.Open(fixture.Space, fmt.Sprint("ended-", i))
-			h.Do(fixture.Space, fmt.Sprint("ended-", i), session.Move{To: "ended"})
+			h.Open(syncfixture.Space, fmt.Sprint("ended-", i))
+			h.Do(syncfixture.Space, fmt.Sprint("ended-", i), session.Move{To: "ended"})
 		}
 		feed := session.SessionOf("feed crm", 0)
-		h.Do(fixture.Space, feed, session.OpenSession{Labels: map[string]string{"kind": "feed"}})
+		h.Do(syncfixture.Space, feed, session.OpenSession{Labels: map[string]string{"kind": "feed"}})
 		if !c.feed {
-			h.Do(fixture.Space, feed, session.EraseSession{})
+			h.Do(syncfixture.Space, feed, session.EraseSession{})
 		}
-		h.Open(fixture.Space, "visit")
-		h.Do(fixture.Space, "visit", session.ExpireSession{})
+		h.Open(syncfixture.Space, "visit")
+		h.Do(syncfixture.Space, "visit", session.ExpireSession{})
 		rule := &edgesRule{host: h, reported: c.reported}
 		s := Sweep{Host: dated{h}, Node: "core-1", Rule: rule, Grace: time.Hour, FreesUnneeded: func() bool { return !c.upgraded }}
 		if err := s.Start(); err != nil {
@@ -69,7 +69,7 @@ func TestExpiredSessionGoesWhenNothingNeedsIt(t *testing.T) {
 		}
 		sweepAt(0, 0, 2*time.Hour, 4*time.Hour)
 		if c.feed {
-			h.Do(fixture.Space, feed, session.EraseSession{})
+			h.Do(syncfixture.Space, feed, session.EraseSession{})
 		}
 		c.upgraded, h.level, rule.reported = false, true, late
 		if name == "upgraded" {
@@ -82,7 +82,7 @@ func TestExpiredSessionGoesWhenNothingNeedsIt(t *testing.T) {
 func TestExpiredSessionWaitsForAFeedOfAllSpaces(t *testing.T) {
 	t.Parallel()
 	asFeed := map[string]string{"kind": changefeed.Kind}
-	_, name := changefeed.ID{Name: "crm", AllSpaces: true}.PositionIn(fixture.Space)
+	_, name := changefeed.ID{Name: "crm", AllSpaces: true}.PositionIn(syncfixture.Space)
 	registration, position := session.SessionOf("feed crm", 0), session.SessionOf(name, 0)
 	listed := func(at time.Time) session.PatchContext {
 		return session.PatchContext{Patch: fmt.Appendf(nil, `{"listed":%q}`, at.Format(time.RFC3339))}
@@ -99,15 +99,15 @@ func TestExpiredSessionWaitsForAFeedOfAllSpaces(t *testing.T) {
 			h.Do(changefeed.Space, registration, listed(time.UnixMilli(0)))
 		}},
 	} {
-		h := &sweeper{Host: fixture.NewHost(t, "core-1"), held: true, level: true}
+		h := &sweeper{Host: syncfixture.NewHost(t, "core-1"), held: true, level: true}
 		h.Do(changefeed.Space, registration, session.OpenSession{Labels: map[string]string{"kind": changefeed.Kind, changefeed.CoversLabel: changefeed.CoversAll}})
 		h.Do(changefeed.Space, registration, listed(time.UnixMilli(0).Add(-24*time.Hour))) // before the space came
 		if c.placed {
-			h.Do(fixture.Space, registration, session.OpenSession{Labels: asFeed}) // the space's own feed, which is taken over
+			h.Do(syncfixture.Space, registration, session.OpenSession{Labels: asFeed}) // the space's own feed, which is taken over
 			h.Do(changefeed.Space, position, session.OpenSession{Labels: asFeed})
 		}
-		h.Open(fixture.Space, "visit")
-		h.Do(fixture.Space, "visit", session.ExpireSession{})
+		h.Open(syncfixture.Space, "visit")
+		h.Do(syncfixture.Space, "visit", session.ExpireSession{})
 		s := Sweep{Host: dated{h}, Node: "core-1", Rule: &edgesRule{host: h, reported: 100 * time.Hour}, Grace: time.Hour, FreesUnneeded: func() bool { return true }}
 		if err := s.Start(); err != nil {
 			t.Fatal(err)
@@ -116,12 +116,12 @@ func TestExpiredSessionWaitsForAFeedOfAllSpaces(t *testing.T) {
 			s.Do()
 		}
 		early := h.forgotten
-		version, err := storeread.Value(h.View, func(r session.Reader) (vclock.Vector, error) { return session.Vector(r, fixture.Space, "visit") })
+		version, err := storeread.Value(h.View, func(r session.Reader) (vclock.Vector, error) { return session.Vector(r, syncfixture.Space, "visit") })
 		if err != nil {
 			t.Fatal(err)
 		}
 		if name == "the feed is removed" {
-			h.Do(fixture.Space, registration, session.EraseSession{})
+			h.Do(syncfixture.Space, registration, session.EraseSession{})
 		}
 		c.release(h, version)
 		h.ran = 7 * time.Hour
@@ -134,10 +134,10 @@ func TestExpiredSessionWaitsForAFeedOfAllSpaces(t *testing.T) {
 
 func TestReplacedValueWaitsForFeeds(t *testing.T) {
 	t.Parallel()
-	h := &sweeper{Host: fixture.NewHost(t, "edge-1"), held: true}
+	h := &sweeper{Host: syncfixture.NewHost(t, "edge-1"), held: true}
 	feed := session.SessionOf("feed crm", 0)
-	h.Do(fixture.Space, feed, session.OpenSession{Labels: map[string]string{"kind": "feed"}})
-	h.Open(fixture.Space, "a")
+	h.Do(syncfixture.Space, feed, session.OpenSession{Labels: map[string]string{"kind": "feed"}})
+	h.Open(syncfixture.Space, "a")
 	h.overwrite("a", 2)
 	s := Sweep{Host: dated{h}, Node: "edge-1", Grace: time.Hour, FreesUnneeded: func() bool { return true },
 		CoreRetention: func() time.Duration { return 0 }}
@@ -145,7 +145,7 @@ func TestReplacedValueWaitsForFeeds(t *testing.T) {
 		s.Do()
 	}
 	h.wantFreed(t, "before the feed has passed", 0)
-	h.Do(fixture.Space, feed, session.EraseSession{})
+	h.Do(syncfixture.Space, feed, session.EraseSession{})
 	h.ran = 4 * time.Hour
 	s.Do()
 	h.wantFreed(t, "without the feed", 1)

@@ -16,16 +16,16 @@ import (
 	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/sync/backlog"
 	"github.com/causeway-sync/causeway/internal/sync/changelog"
-	"github.com/causeway-sync/causeway/internal/sync/fixture"
 	"github.com/causeway-sync/causeway/internal/sync/repair"
+	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
 // runFor starts the node's sweep, and runs it once a minute.
-func runFor(p *fixture.Peer, d time.Duration, level bool) {
+func runFor(p *syncfixture.Peer, d time.Duration, level bool) {
 	p.T.Helper()
-	h := &sweeper{Host: &fixture.Host{Disk: p.Disk}, level: level, held: true}
+	h := &sweeper{Host: &syncfixture.Host{Disk: p.Disk}, level: level, held: true}
 	s := Sweep{Host: h, Node: p.ID.Node}
 	for ; h.ran <= d; h.ran += time.Minute {
 		s.Do()
@@ -35,22 +35,22 @@ func runFor(p *fixture.Peer, d time.Duration, level bool) {
 	}
 }
 
-func release(p *fixture.Peer, id string) {
+func release(p *syncfixture.Peer, id string) {
 	p.T.Helper()
 	p.MustUpdate(func(tx session.Tx) error {
-		_, err := replica.Release(tx, fixture.Space, id)
+		_, err := replica.Release(tx, syncfixture.Space, id)
 		return err
 	})
 }
 
 // wantShown checks the messages of the session "s", its missing ops, and how many ops of the space wait.
-func wantShown(p *fixture.Peer, messages string, missing int, waiting uint64) {
+func wantShown(p *syncfixture.Peer, messages string, missing int, waiting uint64) {
 	p.T.Helper()
 	var doc session.Document
 	var totals replica.Totals
 	p.MustView(func(r session.Reader) (err error) {
-		if doc, err = views.View(r, fixture.Space, "s"); err == nil {
-			totals, err = replica.Count(r, fixture.Space)
+		if doc, err = views.View(r, syncfixture.Space, "s"); err == nil {
+			totals, err = replica.Count(r, syncfixture.Space)
 		}
 		return err
 	})
@@ -62,13 +62,13 @@ func wantShown(p *fixture.Peer, messages string, missing int, waiting uint64) {
 
 func TestWaitingEnds(t *testing.T) {
 	t.Parallel()
-	asker, reader := fixture.AnsweredElsewhere(t)
+	asker, reader := syncfixture.AnsweredElsewhere(t)
 	runFor(reader, 3*LostCauseWait, false)
 	runFor(reader, LostCauseWait/2, true)
 	wantShown(reader, "", 0, 1)
 	runFor(reader, LostCauseWait/2, true) // after a restart
 	wantShown(reader, "answer", 1, 0)
-	reader.MustUpdate(func(tx session.Tx) error { return repair.RebuildSession(tx, fixture.Space, "s") })
+	reader.MustUpdate(func(tx session.Tx) error { return repair.RebuildSession(tx, syncfixture.Space, "s") })
 	wantShown(reader, "answer", 1, 0)
 
 	reader.MustIngest(asker.Frame(asker.Feed(), 2, 1))
@@ -81,10 +81,10 @@ func TestWaitingEnds(t *testing.T) {
 
 func TestWriteAfterAReleaseIsShownEverywhere(t *testing.T) {
 	t.Parallel()
-	_, reader := fixture.AnsweredElsewhere(t)
+	_, reader := syncfixture.AnsweredElsewhere(t)
 	release(reader, "s")
-	reader.Must("s", fixture.Say("thanks"))
-	core := fixture.NewPeer(t, "core")
+	reader.Must("s", syncfixture.Say("thanks"))
+	core := syncfixture.NewPeer(t, "core")
 	core.TakeAll(reader)
 	runFor(core, 0, true)
 	wantShown(core, "answer thanks", 1, 0)
@@ -92,10 +92,10 @@ func TestWriteAfterAReleaseIsShownEverywhere(t *testing.T) {
 
 func TestSessionWithALostOpening(t *testing.T) {
 	t.Parallel()
-	one, two, core := fixture.NewPeer(t, "one"), fixture.NewPeer(t, "two"), fixture.NewPeer(t, "core")
+	one, two, core := syncfixture.NewPeer(t, "one"), syncfixture.NewPeer(t, "two"), syncfixture.NewPeer(t, "core")
 	one.Must("s", session.OpenSession{Labels: map[string]string{"user": "ann"}})
 	two.TakeAll(one)
-	two.Must("s", fixture.Say("answer"))
+	two.Must("s", syncfixture.Say("answer"))
 	core.MustIngest(two.All(two.Feed())...)
 	release(core, "s")
 	wantShown(core, "answer", 1, 0)
@@ -108,14 +108,14 @@ func TestSessionWithALostOpening(t *testing.T) {
 
 func TestErasureDoesNotWait(t *testing.T) {
 	t.Parallel()
-	asker, reader := fixture.AnsweredElsewhere(t)
-	eraser := fixture.NewPeer(t, "eraser")
+	asker, reader := syncfixture.AnsweredElsewhere(t)
+	eraser := syncfixture.NewPeer(t, "eraser")
 	eraser.TakeAll(asker)
 	eraser.Must("s", session.EraseSession{})
 	reader.MustIngest(eraser.All(eraser.Feed())...)
 	reader.MustView(func(r session.Reader) error {
 		waiting, err := CountWaiting(r)
-		if _, refusal := views.View(r, fixture.Space, "s"); !errors.Is(refusal, session.ErrSessionErased) || len(waiting) > 0 {
+		if _, refusal := views.View(r, syncfixture.Space, "s"); !errors.Is(refusal, session.ErrSessionErased) || len(waiting) > 0 {
 			t.Errorf("the session gives %v, and %v wait", refusal, waiting)
 		}
 		return err
@@ -135,7 +135,7 @@ func TestErasureDoesNotWait(t *testing.T) {
 
 func TestRetriedErasure(t *testing.T) {
 	t.Parallel()
-	p, other := fixture.NewPeer(t, "edge"), fixture.NewPeer(t, "other")
+	p, other := syncfixture.NewPeer(t, "edge"), syncfixture.NewPeer(t, "other")
 	p.Must("s", session.OpenSession{})
 	erase := session.Command{Session: "s", Key: "k", Do: session.EraseSession{Earlier: true}}
 	first, err := p.Write(erase)
@@ -145,13 +145,13 @@ func TestRetriedErasure(t *testing.T) {
 	runFor(p, 0, true)
 	other.TakeAll(p)
 	next := other.Must("s", session.OpenSession{Renew: true}).Session
-	for at, id := range map[*fixture.Peer]string{p: "s", other: next} {
+	for at, id := range map[*syncfixture.Peer]string{p: "s", other: next} {
 		erase.Session = id
 		if again, err := at.Write(erase); err != nil || !again.Replayed || again.Version.String() != first.Version.String() {
 			t.Errorf("retry at %s = %+v, %v; want the first answer", at.ID.Node, again, err)
 		}
 	}
-	other.Must(next, fixture.Say("the new session of the name is not erased"))
+	other.Must(next, syncfixture.Say("the new session of the name is not erased"))
 	erase.Session, erase.Key = "s", "another"
 	if _, err := p.Write(erase); !errors.Is(err, session.ErrSessionErased) {
 		t.Errorf("an erasure under another key gives %v", err)
@@ -163,9 +163,9 @@ func TestRetriedErasure(t *testing.T) {
 func TestNodesWithHolesAgree(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(rt *rapid.T) {
-		nodes := []*fixture.Peer{fixture.NewPeer(t, "a"), fixture.NewPeer(t, "b"), fixture.NewPeer(t, "c"), fixture.NewPeer(t, "d")}
+		nodes := []*syncfixture.Peer{syncfixture.NewPeer(t, "a"), syncfixture.NewPeer(t, "b"), syncfixture.NewPeer(t, "c"), syncfixture.NewPeer(t, "d")}
 		nodes[0].Must("s", session.OpenSession{})
-		agree := func(p, q *fixture.Peer) {
+		agree := func(p, q *syncfixture.Peer) {
 			if release(p, "s"); p.Digest().Sum != q.Digest().Sum {
 				rt.Fatalf("%s and %s differ", p.ID.Node, q.ID.Node)
 			}
@@ -188,10 +188,10 @@ func TestNodesWithHolesAgree(t *testing.T) {
 				}
 			}
 		}
-		patient := fixture.NewPeer(t, "patient")
+		patient := syncfixture.NewPeer(t, "patient")
 		for _, p := range nodes {
 			release(p, "s")
-			copied := fixture.NewPeer(t, "copy")
+			copied := syncfixture.NewPeer(t, "copy")
 			copied.TakeAll(p)
 			agree(copied, p)
 			patient.MustIngest(p.All(p.Feed())...)
@@ -203,17 +203,17 @@ func TestNodesWithHolesAgree(t *testing.T) {
 	})
 }
 
-func drawWrite(rt *rapid.T, p *fixture.Peer, step int) session.Action {
+func drawWrite(rt *rapid.T, p *syncfixture.Peer, step int) session.Action {
 	word := fmt.Sprint("w", step, " ")
 	var shown session.Text
 	var messages []session.Message
 	p.MustView(func(r session.Reader) error { // both are empty if there is no session or text yet
-		shown, _ = texts.ReadText(r, new(texts.Cache), fixture.Space, "s", "note")
-		messages, _, _ = views.Messages(r, fixture.Space, "s", session.Query{})
+		shown, _ = texts.ReadText(r, new(texts.Cache), syncfixture.Space, "s", "note")
+		messages, _, _ = views.Messages(r, syncfixture.Space, "s", session.Query{})
 		return nil
 	})
 	choices := []session.Action{
-		fixture.Say(word), fixture.Say(word), session.OpenSession{},
+		syncfixture.Say(word), syncfixture.Say(word), session.OpenSession{},
 		session.PatchContext{Patch: fmt.Appendf(nil, `{"k%d":%d}`, step%2, step)},
 		session.PatchLabels{Set: map[string]string{"k": word}},
 		session.EditText{Name: "note", Edits: []text.Edit{{Pos: len(shown.Text), Ins: word}}},
@@ -230,18 +230,18 @@ func drawWrite(rt *rapid.T, p *fixture.Peer, step int) session.Action {
 
 func TestOpIsAtTheCoreWithItsCauses(t *testing.T) {
 	t.Parallel()
-	one, two := fixture.NewPeer(t, "one"), fixture.NewPeer(t, "two")
+	one, two := syncfixture.NewPeer(t, "one"), syncfixture.NewPeer(t, "two")
 	two.Must("s", session.OpenSession{})
 	one.TakeAll(two)
-	one.Must("s", fixture.Say("question"))
+	one.Must("s", syncfixture.Say("question"))
 	two.TakeAll(one)
-	version := two.Must("s", fixture.Say("answer")).Version
+	version := two.Must("s", syncfixture.Say("answer")).Version
 	acks := backlog.Acks{Near: true}
 	check := func(want ...bool) {
 		t.Helper()
 		two.MustView(func(r session.Reader) error {
 			for i, d := range []vclock.Dot{two.Dot(1), one.Dot(1), two.Dot(2)} {
-				if got, err := acks.Session(r, "two", fixture.Space, version).Has(d); got != want[i] || err != nil {
+				if got, err := acks.Session(r, "two", syncfixture.Space, version).Has(d); got != want[i] || err != nil {
 					t.Errorf("Has(%v) = %t, %v; want %t", d, got, err, want[i])
 				}
 			}
@@ -259,11 +259,11 @@ func TestOpIsAtTheCoreWithItsCauses(t *testing.T) {
 // Clients keep a history, and ask for the changes since the version of its last message.
 func TestReaderOfAReleasedMessageGetsItsLateCause(t *testing.T) {
 	t.Parallel()
-	asker, reader := fixture.AnsweredElsewhere(t)
+	asker, reader := syncfixture.AnsweredElsewhere(t)
 	release(reader, "s")
 	var since vclock.Vector
 	reader.MustView(func(r session.Reader) error {
-		messages, _, err := views.Messages(r, fixture.Space, "s", session.Query{})
+		messages, _, err := views.Messages(r, syncfixture.Space, "s", session.Query{})
 		if err == nil {
 			since, err = vclock.ParseRecord(messages[0].Version)
 		}
@@ -272,7 +272,7 @@ func TestReaderOfAReleasedMessageGetsItsLateCause(t *testing.T) {
 	reader.TakeAll(asker)
 	runFor(reader, 0, false)
 	reader.MustView(func(r session.Reader) error {
-		changes, _, _, err := changelog.List(r, fixture.Space, "s", since, session.Bounds{})
+		changes, _, _, err := changelog.List(r, syncfixture.Space, "s", since, session.Bounds{})
 		if len(changes) != 1 || changes[0].Dot != asker.Dot(2).String() {
 			t.Errorf("changes = %+v, want the question", changes)
 		}
@@ -283,7 +283,7 @@ func TestReaderOfAReleasedMessageGetsItsLateCause(t *testing.T) {
 // A cause that does not come holds up its feed for a limited time, whatever the wall clock does.
 func TestSpaceFollowerGoesOnWithoutALostCause(t *testing.T) {
 	t.Parallel()
-	_, reader := fixture.AnsweredElsewhere(t)
+	_, reader := syncfixture.AnsweredElsewhere(t)
 	reader.WallTime += uint64(1000 * time.Hour.Milliseconds())
 	runFor(reader, CauseWait-time.Second, false)
 	if told := reader.Follow(new(vclock.Vector)); told != "open" {

@@ -6,8 +6,8 @@ import (
 
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/fixture"
 	"github.com/causeway-sync/causeway/internal/sync/timesync"
+	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 	"github.com/causeway-sync/causeway/protocol/replica"
 )
 
@@ -15,7 +15,7 @@ import (
 // sources vouch for the time.
 func TestReanchor(t *testing.T) {
 	t.Parallel()
-	p := fixture.NewPeer(t, "edge-1")
+	p := syncfixture.NewPeer(t, "edge-1")
 	p.WallTime = 1_000_000_000
 	p.Talk("s", 1)
 	origin, wall := p.Rep.Origin(), p.WallTime
@@ -57,10 +57,10 @@ func TestReanchor(t *testing.T) {
 // full, goes on as before, under the origin of which everybody knows.
 func TestReanchorThatFails(t *testing.T) {
 	t.Parallel()
-	p := fixture.NewPeer(t, "edge-1")
+	p := syncfixture.NewPeer(t, "edge-1")
 	p.WallTime = 1_000_000_000
 	p.Talk("s", 1)
-	origin, last := p.Rep.Origin(), p.Must("s", fixture.Say("ahead")).Ops[0].Stamp
+	origin, last := p.Rep.Origin(), p.Must("s", syncfixture.Say("ahead")).Ops[0].Stamp
 	p.WallTime -= uint64(time.Hour.Milliseconds())
 	reanchor := func() (done timesync.Reanchored, err error) {
 		err = p.Disk.Update(func(tx session.Tx) (err error) {
@@ -76,7 +76,7 @@ func TestReanchorThatFails(t *testing.T) {
 		}
 	}
 	p.Disk.SetFull(false)
-	if op := p.Must("s", fixture.Say("still ahead")).Ops[0]; op.Dot.Origin != origin || op.Stamp.Compare(last) <= 0 {
+	if op := p.Must("s", syncfixture.Say("still ahead")).Ops[0]; op.Dot.Origin != origin || op.Stamp.Compare(last) <= 0 {
 		t.Errorf("then the node writes %v at %v, want an op of %s after %v", op.Dot, op.Stamp, origin, last)
 	}
 	done, err := reanchor()

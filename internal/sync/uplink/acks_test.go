@@ -8,7 +8,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/backlog"
-	"github.com/causeway-sync/causeway/internal/sync/fixture"
+	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
@@ -16,7 +16,7 @@ import (
 
 func TestCursors(t *testing.T) {
 	t.Parallel()
-	p := fixture.NewPeer(t, "edge-1")
+	p := syncfixture.NewPeer(t, "edge-1")
 	p.Talk("s", 3)
 	var c Cursors
 	a, b := protocol.Feed{Space: "a", Origin: "x~1"}, protocol.Feed{Space: "a", Origin: "a~1"}
@@ -42,9 +42,9 @@ func TestCursors(t *testing.T) {
 // TestStoredAfterAStoreWasReplaced: what a core store said counts no more when it has lost its storage.
 func TestStoredAfterAStoreWasReplaced(t *testing.T) {
 	t.Parallel()
-	f := protocol.Feed{Space: fixture.Space, Origin: "edge-1~a"}
+	f := protocol.Feed{Space: syncfixture.Space, Origin: "edge-1~a"}
 	u := Uplink{Availability: &Availability{cfg: &Config{}}}
-	stored := func() bool { return u.Stored(fixture.Space, vclock.Dot{Origin: f.Origin, Seq: 3}) }
+	stored := func() bool { return u.Stored(syncfixture.Space, vclock.Dot{Origin: f.Origin, Seq: 3}) }
 	u.stores.note(protocol.Wake{}, []protocol.Fact{protocol.AttachGranted{Required: 2}})
 	for _, store := range []string{"core-1", "core-1", "core-2"} {
 		if stored() {
@@ -76,13 +76,13 @@ func TestNoLevelCoreBeforeTheAttach(t *testing.T) {
 	t.Parallel()
 	write, cause := vclock.Dot{Origin: "edge-1~a", Seq: 1}, vclock.Dot{Origin: "core-1~a", Seq: 9}
 	through := func(d vclock.Dot, seq vclock.Seq) []protocol.FeedSeq {
-		return []protocol.FeedSeq{{Feed: protocol.Feed{Space: fixture.Space, Origin: d.Origin}, Seq: seq}}
+		return []protocol.FeedSeq{{Feed: protocol.Feed{Space: syncfixture.Space, Origin: d.Origin}, Seq: seq}}
 	}
 	h := &ackedHost{acks: backlog.Acks{Near: true}}
 	u := Uplink{host: h}
 	step := func(in protocol.EdgeInput, out protocol.EdgeOutput, want bool) {
 		t.Helper()
-		if u.noteAcks(in, &out); h.acks.HoldsAll("edge-1", fixture.Space, vclock.Of(write, cause)) != want {
+		if u.noteAcks(in, &out); h.acks.HoldsAll("edge-1", syncfixture.Space, vclock.Of(write, cause)) != want {
 			t.Errorf("level core: %v, want %v", !want, want)
 		}
 	}
@@ -105,8 +105,8 @@ func TestNoLevelCoreBeforeTheAttach(t *testing.T) {
 	for _, in := range []protocol.EdgeInput{protocol.LinkUp{}, protocol.InRegion{Name: "eu"}, protocol.LinkUp{}} {
 		write.Seq++
 		step(in, protocol.EdgeOutput{Released: through(write, write.Seq)}, false)
-		step(protocol.Wake{}, answered(fixture.Space), false)
-		step(protocol.Wake{}, answered(fixture.Space+"2"), true)
+		step(protocol.Wake{}, answered(syncfixture.Space), false)
+		step(protocol.Wake{}, answered(syncfixture.Space+"2"), true)
 		write.Seq++
 		step(protocol.InRegion{Name: u.region}, protocol.EdgeOutput{Released: through(write, write.Seq)}, true)
 	}
@@ -133,7 +133,7 @@ func TestLoweredConfirmationIsKeptAtOnce(t *testing.T) {
 	host := &keeps{}
 	u := Uplink{host: host, machine: machine, kept: keptAcks{stored: map[protocol.Feed]vclock.Seq{}}}
 	for _, seq := range []vclock.Seq{3, 5, 5, 4} {
-		u.kept.due.Note(protocol.FeedSeq{Feed: protocol.Feed{Space: fixture.Space, Origin: "edge-2~a"}, Seq: seq})
+		u.kept.due.Note(protocol.FeedSeq{Feed: protocol.Feed{Space: syncfixture.Space, Origin: "edge-2~a"}, Seq: seq})
 		u.KeepProgress()
 	}
 	if want := []string{"now", "later", "now"}; !slices.Equal(host.calls, want) {

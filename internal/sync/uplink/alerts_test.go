@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/fixture"
+	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 )
@@ -16,8 +16,8 @@ import (
 // asks its neighbour. Receipts that are only late, as over a thin link, raise no alarm.
 func TestCoreStalled(t *testing.T) {
 	t.Parallel()
-	s, h := fixture.NewHost(t, "edge-1"), &site{}
-	u, feed := startWithNeighbour(s, h), protocol.Feed{Space: fixture.Space, Origin: s.Origin()}
+	s, h := syncfixture.NewHost(t, "edge-1"), &site{}
+	u, feed := startWithNeighbour(s, h), protocol.Feed{Space: syncfixture.Space, Origin: s.Origin()}
 	u.Input(protocol.LinkUp{Core: "core-1"})
 	grant(s, u)
 	check := func(when string, seconds int, want bool) {
@@ -32,7 +32,7 @@ func TestCoreStalled(t *testing.T) {
 		}
 	}
 	write := func(id string) (head protocol.Head) {
-		s.Open(fixture.Space, id)
+		s.Open(syncfixture.Space, id)
 		s.MustUpdate(func(tx session.Tx) (err error) {
 			head, err = replica.HeadOf(tx, feed)
 			return err
@@ -66,8 +66,8 @@ func TestCoreStalled(t *testing.T) {
 // TestIngestPaused: an edge that cannot store a delivery names the cause for as long as it is the cause.
 func TestIngestPaused(t *testing.T) {
 	t.Parallel()
-	other := fixture.NewHost(t, "edge-2")
-	other.Open(fixture.Space, "a")
+	other := syncfixture.NewHost(t, "edge-2")
+	other.Open(syncfixture.Space, "a")
 	m, err := protocol.DecodeMessage(other.Upload(1, 1))
 	if err != nil {
 		t.Fatal(err)
@@ -75,14 +75,14 @@ func TestIngestPaused(t *testing.T) {
 	deliver := protocol.Received{Message: protocol.Deliver{Attachment: 1, N: 1,
 		Frames: []protocol.Frame{m.(protocol.Upload).Frame}}}
 	first := protocol.OriginHead{Origin: other.Origin(), Head: protocol.Head{Seq: 1}}
-	held := protocol.SpaceState{Space: fixture.Space, Feeds: []protocol.FeedState{{OriginHead: first}}}
-	for name, end := range map[string]func(*fixture.Host, *Uplink){
-		"it is taken":      func(s *fixture.Host, u *Uplink) { grant(s, u, held); u.Input(deliver) },
-		"nothing is to do": func(s *fixture.Host, u *Uplink) { grant(s, u) },
-		"the link is lost": func(_ *fixture.Host, u *Uplink) { u.Input(protocol.LinkDown{}) },
-		"nobody answers":   func(s *fixture.Host, u *Uplink) { s.Pass(time.Minute); u.Wake() },
+	held := protocol.SpaceState{Space: syncfixture.Space, Feeds: []protocol.FeedState{{OriginHead: first}}}
+	for name, end := range map[string]func(*syncfixture.Host, *Uplink){
+		"it is taken":      func(s *syncfixture.Host, u *Uplink) { grant(s, u, held); u.Input(deliver) },
+		"nothing is to do": func(s *syncfixture.Host, u *Uplink) { grant(s, u) },
+		"the link is lost": func(_ *syncfixture.Host, u *Uplink) { u.Input(protocol.LinkDown{}) },
+		"nobody answers":   func(s *syncfixture.Host, u *Uplink) { s.Pass(time.Minute); u.Wake() },
 	} {
-		s := fixture.NewHost(t, "edge-1")
+		s := syncfixture.NewHost(t, "edge-1")
 		u := startUplink(s, Config{})
 		u.Input(protocol.LinkUp{Core: "core-1"})
 		s.Failing = errors.New("disk full")
@@ -134,7 +134,7 @@ func TestHistoryNeeded(t *testing.T) {
 // The mode feeds_near_limit comes before the core refuses a list, and lasts until a whole list was shorter.
 func TestLongListIsTold(t *testing.T) {
 	t.Parallel()
-	s := fixture.NewHost(t, "edge-1")
+	s := syncfixture.NewHost(t, "edge-1")
 	a, open := alerts{host: s}, protocol.Unanswered{From: "m"}
 	for _, c := range []struct {
 		part protocol.PartAnswered

@@ -3,7 +3,7 @@ package uplink
 import (
 	"testing"
 
-	"github.com/causeway-sync/causeway/internal/sync/fixture"
+	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -26,21 +26,21 @@ func TestCutOffWhileRefilled(t *testing.T) {
 		e := newNewcomer(t)
 		begin(e)
 		e.attach(2)
-		if e.cut(); !e.u.Availability.MayLack(fixture.Space, "x") || e.u.Availability.MayLack("other", "x") {
+		if e.cut(); !e.u.Availability.MayLack(syncfixture.Space, "x") || e.u.Availability.MayLack("other", "x") {
 			t.Errorf("%s: cut off, it may lack %v here and %v in another space, want true and false",
-				name, e.u.Availability.MayLack(fixture.Space, "x"), e.u.Availability.MayLack("other", "x"))
+				name, e.u.Availability.MayLack(syncfixture.Space, "x"), e.u.Availability.MayLack("other", "x"))
 		}
 		e.u.Tick()
-		if e.start(); !e.u.Availability.MayLack(fixture.Space, "x") {
+		if e.start(); !e.u.Availability.MayLack(syncfixture.Space, "x") {
 			t.Errorf("%s: after a restart it lacks nothing", name)
 		}
 		e.attach(2)
 		e.deliver(2)
 		e.cut()
 		e.u.Tick()
-		before := e.u.Availability.MayLack(fixture.Space, "x")
-		if e.start(); before || e.u.Availability.MayLack(fixture.Space, "x") {
-			t.Errorf("%s: with everything it may lack %v, and %v after a restart", name, before, e.u.Availability.MayLack(fixture.Space, "x"))
+		before := e.u.Availability.MayLack(syncfixture.Space, "x")
+		if e.start(); before || e.u.Availability.MayLack(syncfixture.Space, "x") {
+			t.Errorf("%s: with everything it may lack %v, and %v after a restart", name, before, e.u.Availability.MayLack(syncfixture.Space, "x"))
 		}
 	}
 }
@@ -52,9 +52,9 @@ func TestCutOffWithLittleLacking(t *testing.T) {
 	e.deliver(1)
 	e.start()
 	e.attach(2)
-	attached := e.u.Availability.MayLack(fixture.Space, "x")
-	if e.cut(); !attached || e.u.Availability.MayLack(fixture.Space, "x") {
-		t.Errorf("it may lack %v while attached and %v when cut off, want true and false", attached, e.u.Availability.MayLack(fixture.Space, "x"))
+	attached := e.u.Availability.MayLack(syncfixture.Space, "x")
+	if e.cut(); !attached || e.u.Availability.MayLack(syncfixture.Space, "x") {
+		t.Errorf("it may lack %v while attached and %v when cut off, want true and false", attached, e.u.Availability.MayLack(syncfixture.Space, "x"))
 	}
 }
 
@@ -64,8 +64,8 @@ func TestAnswerThatCannotBeTaken(t *testing.T) {
 	e := newNewcomer(t)
 	e.visit("s")
 	e.u.state = stateRewriting
-	if e.answer(nil); e.set.Of(fixture.Space, "s") != nil || !e.u.Availability.MayLack(fixture.Space, "s") {
-		t.Errorf("shown %v, may be lacking %v; want false and true", e.set.Of(fixture.Space, "s") != nil, e.u.Availability.MayLack(fixture.Space, "s"))
+	if e.answer(nil); e.set.Of(syncfixture.Space, "s") != nil || !e.u.Availability.MayLack(syncfixture.Space, "s") {
+		t.Errorf("shown %v, may be lacking %v; want false and true", e.set.Of(syncfixture.Space, "s") != nil, e.u.Availability.MayLack(syncfixture.Space, "s"))
 	}
 }
 
@@ -112,24 +112,24 @@ func TestSpaceWithoutAnAnswerIsBehind(t *testing.T) {
 // that is cut off, once the core has refused it, the link is down, or no answer comes at all.
 func TestNewEdgeWaitsForTheFirstAnswer(t *testing.T) {
 	t.Parallel()
-	for name, end := range map[string]func(*fixture.Host, *Uplink){
-		"answered": func(s *fixture.Host, u *Uplink) { grant(s, u, protocol.SpaceState{Space: fixture.Space}) },
-		"refused": func(s *fixture.Host, u *Uplink) {
+	for name, end := range map[string]func(*syncfixture.Host, *Uplink){
+		"answered": func(s *syncfixture.Host, u *Uplink) { grant(s, u, protocol.SpaceState{Space: syncfixture.Space}) },
+		"refused": func(s *syncfixture.Host, u *Uplink) {
 			u.Input(protocol.Received{Message: protocol.Refused{Request: s.Attach.Request, Code: protocol.CodeNotReady}})
 		},
-		"cut":    func(_ *fixture.Host, u *Uplink) { u.Input(protocol.LinkDown{}) },
-		"silent": func(s *fixture.Host, _ *Uplink) { s.Time = s.Time.Later(firstAnswer) },
+		"cut":    func(_ *syncfixture.Host, u *Uplink) { u.Input(protocol.LinkDown{}) },
+		"silent": func(s *syncfixture.Host, _ *Uplink) { s.Time = s.Time.Later(firstAnswer) },
 	} {
-		s := fixture.NewHost(t, "edge-1")
+		s := syncfixture.NewHost(t, "edge-1")
 		u := startUplink(s, Config{Ahead: noSessions{}})
 		a := u.Availability
 		u.Input(protocol.LinkUp{Core: "core-1"})
 		s.Time = s.Time.Later(2 * firstAttach)
-		if !a.Behind(fixture.Space) || !a.MayLack(fixture.Space, "s") {
+		if !a.Behind(syncfixture.Space) || !a.MayLack(syncfixture.Space, "s") {
 			t.Errorf("%s: the edge counts as whole before any answer", name)
 		}
 		end(s, u)
-		if a.Behind(fixture.Space) || a.MayLack(fixture.Space, "s") {
+		if a.Behind(syncfixture.Space) || a.MayLack(syncfixture.Space, "s") {
 			t.Errorf("%s: the edge still counts as behind", name)
 		}
 	}
@@ -138,13 +138,13 @@ func TestNewEdgeWaitsForTheFirstAnswer(t *testing.T) {
 // A region that does not serve a space says nothing of it. The edge has to visit the space's own region to be level.
 func TestSpaceOfAnotherRegionIsNotLevel(t *testing.T) {
 	t.Parallel()
-	s := fixture.NewHost(t, "edge-1")
+	s := syncfixture.NewHost(t, "edge-1")
 	u := startUplink(s, Config{Ahead: noSessions{}})
 	u.Input(protocol.LinkUp{Core: "core-1"})
 	for _, served := range []bool{false, true} {
 		u.Input(protocol.InRegion{Name: "eu", Admits: func(string) bool { return served }})
 		grant(s, u)
-		if level := u.Availability.CatchUp(fixture.Space).Level; level != served {
+		if level := u.Availability.CatchUp(syncfixture.Space).Level; level != served {
 			t.Errorf("served: %v, level: %v", served, level)
 		}
 	}

@@ -12,9 +12,9 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/retention"
 	"github.com/causeway-sync/causeway/internal/session/views"
-	"github.com/causeway-sync/causeway/internal/sync/fixture"
 	"github.com/causeway-sync/causeway/internal/sync/origins"
 	"github.com/causeway-sync/causeway/internal/sync/repair"
+	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
@@ -22,7 +22,7 @@ import (
 
 // loser is a store that gives ops up and asks for them. The first of its peers that has an answer gives it.
 type loser struct {
-	*fixture.Host
+	*syncfixture.Host
 	peers  []*loser
 	epochs int
 	loss   origins.Loss
@@ -30,7 +30,7 @@ type loser struct {
 }
 
 func newLoser(t *testing.T, name string) *loser {
-	return &loser{Host: fixture.NewHost(t, name), epochs: 1}
+	return &loser{Host: syncfixture.NewHost(t, name), epochs: 1}
 }
 
 func (l *loser) Rewrite(r origins.Rewrite, then func(origins.Reissued, error)) {
@@ -85,18 +85,18 @@ func (l *loser) read(do func(session.Reader) error) {
 }
 
 func (l *loser) feed() protocol.Feed {
-	return protocol.Feed{Space: fixture.Space, Origin: l.Rep.Origin()}
+	return protocol.Feed{Space: syncfixture.Space, Origin: l.Rep.Origin()}
 }
 
 // talk opens a session and says texts in it.
 func (l *loser) talk(id string, texts ...string) {
-	l.Open(fixture.Space, id)
+	l.Open(syncfixture.Space, id)
 	l.say(id, texts...)
 }
 
 func (l *loser) say(id string, texts ...string) {
 	for _, text := range texts {
-		l.Do(fixture.Space, id, session.Append{Messages: []session.Draft{{Role: "user", Content: fmt.Appendf(nil, "%q", text)}}})
+		l.Do(syncfixture.Space, id, session.Append{Messages: []session.Draft{{Role: "user", Content: fmt.Appendf(nil, "%q", text)}}})
 	}
 }
 
@@ -105,7 +105,7 @@ func (l *loser) take(from *loser) {
 	l.T.Helper()
 	var frames []*protocol.Frame
 	from.read(func(r session.Reader) (err error) {
-		frames, _, _, err = replica.Missing(r, fixture.Space, vclock.Vector{}, replica.Budget{Ops: 1 << 20, Bytes: 1 << 30})
+		frames, _, _, err = replica.Missing(r, syncfixture.Space, vclock.Vector{}, replica.Budget{Ops: 1 << 20, Bytes: 1 << 30})
 		return err
 	})
 	l.MustUpdate(func(tx session.Tx) error {
@@ -178,7 +178,7 @@ func agree(t *testing.T, want string, stores ...*loser) {
 	var first [32]byte
 	for i, l := range stores {
 		l.read(func(r session.Reader) error {
-			page, _, err := views.Messages(r, fixture.Space, "s", session.Query{})
+			page, _, err := views.Messages(r, syncfixture.Space, "s", session.Query{})
 			var got []string
 			for _, m := range page {
 				got = append(got, strings.Trim(string(m.Content), `"`))
@@ -186,8 +186,8 @@ func agree(t *testing.T, want string, stores ...*loser) {
 			if slices.Sort(got); errors.Is(err, session.ErrSessionErased) {
 				got, err = []string{"erased"}, nil
 			}
-			totals, uncounted := replica.Count(r, fixture.Space)
-			sum, _, undigested := views.SpaceDigest(r, fixture.Space)
+			totals, uncounted := replica.Count(r, syncfixture.Space)
+			sum, _, undigested := views.SpaceDigest(r, syncfixture.Space)
 			if i == 0 {
 				first = sum
 			}
@@ -256,7 +256,7 @@ func TestGiveUpOfAnOpening(t *testing.T) {
 	edge, neighbour, core := newLoser(t, "edge-1"), newLoser(t, "edge-2"), newLoser(t, "core-1")
 	open := func() (replayed bool) {
 		edge.MustUpdate(func(tx session.Tx) error {
-			done, err := edge.Rep.Write(tx, replica.Now{Wall: edge.WallTime}, session.Command{Space: fixture.Space, Session: "s", Key: "k",
+			done, err := edge.Rep.Write(tx, replica.Now{Wall: edge.WallTime}, session.Command{Space: syncfixture.Space, Session: "s", Key: "k",
 				Do: session.OpenSession{Order: session.Chat, TTL: time.Hour, Labels: map[string]string{"a": "b"}}})
 			replayed = done.Replayed
 			return err
@@ -265,7 +265,7 @@ func TestGiveUpOfAnOpening(t *testing.T) {
 	}
 	opening := func(l *loser) (text string) {
 		l.read(func(r session.Reader) error {
-			doc, err := views.View(r, fixture.Space, "s")
+			doc, err := views.View(r, syncfixture.Space, "s")
 			text = fmt.Sprint(doc.CreatedAt, doc.Order, doc.Labels)
 			return err
 		})
@@ -292,11 +292,11 @@ func TestGiveUpBesideOtherDamage(t *testing.T) {
 	t.Parallel()
 	edge, core := newLoser(t, "edge-1"), newLoser(t, "core-1")
 	edge.MustUpdate(func(tx session.Tx) error {
-		_, err := edge.Rep.Write(tx, replica.Now{Wall: edge.WallTime}, session.Command{Space: fixture.Space, Session: "s", Key: "k", Do: session.OpenSession{}})
+		_, err := edge.Rep.Write(tx, replica.Now{Wall: edge.WallTime}, session.Command{Space: syncfixture.Space, Session: "s", Key: "k", Do: session.OpenSession{}})
 		return err
 	})
 	edge.say("s", "a")
-	edge.rot(append(session.Prefix(fixture.Space, "s"), "kk"...))
+	edge.rot(append(session.Prefix(syncfixture.Space, "s"), "kk"...))
 	edge.lose(edge.feed(), 1)
 	core.take(edge)
 	agree(t, "a", edge, core)
@@ -311,7 +311,7 @@ func TestGiveUpBetweenAttachments(t *testing.T) {
 	u := startUplink(edge.Host, Config{})
 	u.host = edge
 	ask := protocol.OpAsk{Feed: edge.feed(), Seq: 2}
-	edge.rot(session.OpKey(fixture.Space, ask.Origin, 2))
+	edge.rot(session.OpKey(syncfixture.Space, ask.Origin, 2))
 	tries := func() (givenUp bool) {
 		for range GiveUpAfter {
 			u.Unanswered(ask)
@@ -337,7 +337,7 @@ func TestGiveUpOfAnErasure(t *testing.T) {
 	edge.talk("s", "a", "b")
 	edge.lose(edge.feed(), 2)
 	core.take(edge)
-	edge.Do(fixture.Space, "s", session.EraseSession{})
+	edge.Do(syncfixture.Space, "s", session.EraseSession{})
 	edge.lose(edge.feed(), 4)
 	core.take(edge)
 	agree(t, "erased", edge, core)
@@ -391,8 +391,8 @@ func TestGiveUpBehindADamagedOp(t *testing.T) {
 	core.take(edge)
 	edge.say("s", "c", "d")
 	ask := protocol.OpAsk{Feed: edge.feed(), Seq: 3}
-	edge.rot(session.OpKey(fixture.Space, ask.Origin, 3))
-	edge.rot(session.OpKey(fixture.Space, ask.Origin, 4))
+	edge.rot(session.OpKey(syncfixture.Space, ask.Origin, 3))
+	edge.rot(session.OpKey(syncfixture.Space, ask.Origin, 4))
 	edge.MustUpdate(func(tx session.Tx) error {
 		return errors.Join(replica.KeepReleased(tx, ask.Feed, 3), repair.RestoreOp(tx, "edge-1", ask, core.answer(ask)))
 	})
@@ -435,7 +435,7 @@ func TestRepairSwapsOpAndStandIn(t *testing.T) {
 	core.take(edge)
 	ask := protocol.OpAsk{Feed: edge.feed(), Seq: 3}
 	edge.lose(ask.Feed, 3)
-	neighbour.rot(session.OpKey(fixture.Space, ask.Origin, 3))
+	neighbour.rot(session.OpKey(syncfixture.Space, ask.Origin, 3))
 	answer := edge.answer(ask)
 	neighbour.MustUpdate(func(tx session.Tx) error { return repair.RestoreOp(tx, "edge-2", ask, answer) })
 	agree(t, "a c", edge, neighbour)
@@ -461,12 +461,12 @@ func TestOutlineOfALostOp(t *testing.T) {
 	core.take(edge)
 	var ask protocol.ContentsAsk
 	thin.MustUpdate(func(tx session.Tx) error {
-		all, err := session.Vector(tx, fixture.Space, "s")
+		all, err := session.Vector(tx, syncfixture.Space, "s")
 		if err == nil {
-			_, err = retention.LeaveOut(tx, fixture.Space, "s", all, 1<<40, 9)
+			_, err = retention.LeaveOut(tx, syncfixture.Space, "s", all, 1<<40, 9)
 		}
 		if err == nil {
-			ask, err = repair.ContentsQuestion(tx, session.OpKey(fixture.Space, edge.Rep.Origin(), 3))
+			ask, err = repair.ContentsQuestion(tx, session.OpKey(syncfixture.Space, edge.Rep.Origin(), 3))
 		}
 		return err
 	})
@@ -478,7 +478,7 @@ func TestOutlineOfALostOp(t *testing.T) {
 		}
 		return err
 	})
-	thin.MustUpdate(func(tx session.Tx) error { return repair.FillIn(tx, fixture.Space, answer, 1) })
+	thin.MustUpdate(func(tx session.Tx) error { return repair.FillIn(tx, syncfixture.Space, answer, 1) })
 	agree(t, "a c", core, thin)
 }
 
@@ -554,7 +554,7 @@ func TestHashesGoWithTheOutbox(t *testing.T) {
 
 func TestDespair(t *testing.T) {
 	t.Parallel()
-	ask := protocol.OpAsk{Feed: protocol.Feed{Space: fixture.Space, Origin: "edge-1~a"}, Seq: 5}
+	ask := protocol.OpAsk{Feed: protocol.Feed{Space: syncfixture.Space, Origin: "edge-1~a"}, Seq: 5}
 	var d LostOps
 	var at protocol.Instant
 	try := func(known vclock.Seq, told bool) bool {

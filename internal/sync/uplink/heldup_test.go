@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/sync/fixture"
 	"github.com/causeway-sync/causeway/internal/sync/origins"
+	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -16,7 +16,7 @@ import (
 func TestHeldUp(t *testing.T) {
 	t.Parallel()
 	what := func(o vclock.Origin, after vclock.Seq) origins.Reaction {
-		return origins.Reaction{Reissue: &protocol.FeedSeq{Feed: protocol.Feed{Space: fixture.Space, Origin: o}, Seq: after}}
+		return origins.Reaction{Reissue: &protocol.FeedSeq{Feed: protocol.Feed{Space: syncfixture.Space, Origin: o}, Seq: after}}
 	}
 	var h HeldUp
 	minute := protocol.Instant(time.Minute)
@@ -28,9 +28,9 @@ func TestHeldUp(t *testing.T) {
 	if got, ok := h.Next(minute + 1); ok {
 		t.Errorf("at once: %+v", got.Reissue)
 	}
-	h.Done(protocol.Feed{Space: fixture.Space, Origin: "edge-1~b"})
-	h.Done(protocol.Feed{Space: fixture.Space, Origin: "edge-1~b"})
-	p := fixture.NewPeer(t, "edge-1") // holds nothing of feed c, and two ops behind 4 of feed a
+	h.Done(protocol.Feed{Space: syncfixture.Space, Origin: "edge-1~b"})
+	h.Done(protocol.Feed{Space: syncfixture.Space, Origin: "edge-1~b"})
+	p := syncfixture.NewPeer(t, "edge-1") // holds nothing of feed c, and two ops behind 4 of feed a
 	p.Rep.Renew("edge-1~a")
 	p.Talk("s", 5)
 	h.Add(minute, what("edge-1~gone", 3))
@@ -52,7 +52,7 @@ func TestHeldUp(t *testing.T) {
 func TestHeldUpIsOver(t *testing.T) {
 	t.Parallel()
 	for _, damaged := range []bool{false, true} {
-		p := fixture.NewPeer(t, "edge-1")
+		p := syncfixture.NewPeer(t, "edge-1")
 		p.Talk("s", 2)
 		f := p.Feed()
 		var h HeldUp

@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/fixture"
 	"github.com/causeway-sync/causeway/internal/sync/origins"
+	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
@@ -15,9 +15,9 @@ import (
 
 func TestToldDropsOldHeads(t *testing.T) {
 	t.Parallel()
-	s := fixture.NewHost(t, "edge-1")
+	s := syncfixture.NewHost(t, "edge-1")
 	u := startUplink(s, Config{})
-	f := protocol.Feed{Space: fixture.Space, Origin: "edge-1~a"}
+	f := protocol.Feed{Space: syncfixture.Space, Origin: "edge-1~a"}
 	head := func(n vclock.Seq) protocol.Persisted { return protocol.Persisted{Feed: f, Head: protocol.Head{Seq: n}} }
 	for i, c := range []struct {
 		in    protocol.EdgeInput
@@ -36,7 +36,7 @@ func TestToldDropsOldHeads(t *testing.T) {
 
 func TestLookup(t *testing.T) {
 	t.Parallel()
-	p := fixture.NewPeer(t, "edge-1")
+	p := syncfixture.NewPeer(t, "edge-1")
 	p.Talk("s", 3)
 	chain, _ := p.Frame(p.Feed(), 1, 9).ChainAt(2)
 	p.Rot(p.Feed(), 3)
@@ -64,14 +64,14 @@ func TestLookup(t *testing.T) {
 // feed up for ever (F29).
 func TestSubjectHead(t *testing.T) {
 	t.Parallel()
-	p := fixture.NewPeer(t, "edge-1")
+	p := syncfixture.NewPeer(t, "edge-1")
 	p.Talk("s", 2)
 	frame := p.Frame(p.Feed(), 1, 9)
-	sound := fixture.Encode(t, protocol.Upload{Frame: *frame})
+	sound := syncfixture.Encode(t, protocol.Upload{Frame: *frame})
 	broken := append([]byte{}, sound...)
 	broken[len(broken)/2] ^= 4
 	ask := protocol.AskSubject{Feed: p.Feed(), Attempt: 8}
-	foreign := protocol.AskSubject{Feed: protocol.Feed{Space: fixture.Space, Origin: "edge-2~a"}, Attempt: 8}
+	foreign := protocol.AskSubject{Feed: protocol.Feed{Space: syncfixture.Space, Origin: "edge-2~a"}, Attempt: 8}
 	for _, c := range []struct {
 		name string
 		ask  protocol.AskSubject
@@ -83,7 +83,7 @@ func TestSubjectHead(t *testing.T) {
 		{"nothing there", ask, 0, nil, protocol.Head{}, nil},
 		{"a frame", ask, 4, sound, frame.Head(), nil},
 		{"a damaged frame", ask, 4, broken, protocol.Head{}, protocol.ErrChecksum},
-		{"another message", ask, 4, fixture.Encode(t, protocol.Credit{Attachment: 1}), protocol.Head{}, protocol.ErrUnexpected},
+		{"another message", ask, 4, syncfixture.Encode(t, protocol.Credit{Attachment: 1}), protocol.Head{}, protocol.ErrUnexpected},
 		{"another feed", foreign, 4, sound, protocol.Head{}, protocol.ErrUnexpected},
 	} {
 		got, err := SubjectHead(c.ask, c.seq, c.data)
@@ -101,7 +101,7 @@ func TestSubjectHead(t *testing.T) {
 
 func TestPublishFrame(t *testing.T) {
 	t.Parallel()
-	p := fixture.NewPeer(t, "edge-1")
+	p := syncfixture.NewPeer(t, "edge-1")
 	p.Talk("s", 3)
 	read := func(from vclock.Seq) (f *protocol.Frame, err error) {
 		p.MustView(func(r session.Reader) error {
@@ -129,7 +129,7 @@ func TestPublishFrame(t *testing.T) {
 // depends on.
 func TestPublishFrameEndsBeforeEarlyOps(t *testing.T) {
 	t.Parallel()
-	p := fixture.NewPeer(t, "edge-1")
+	p := syncfixture.NewPeer(t, "edge-1")
 	p.Talk("s", 2)
 	former := p.Feed()
 	p.MustUpdate(func(tx session.Tx) error {
@@ -137,7 +137,7 @@ func TestPublishFrameEndsBeforeEarlyOps(t *testing.T) {
 		return err
 	})
 	p.Talk("other", 1)
-	p.Must("s", fixture.Say("behind the former feed"))
+	p.Must("s", syncfixture.Say("behind the former feed"))
 	for _, c := range []struct {
 		from, after, through, to vclock.Seq // to: 0 for none
 	}{{1, 1, 3, 2}, {3, 1, 3, 0}, {1, 3, 3, 3}, {3, 0, 2, 3}} {

@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/fixture"
 	"github.com/causeway-sync/causeway/internal/sync/origins"
+	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/peers"
 	"github.com/causeway-sync/causeway/protocol/replica"
@@ -30,7 +30,7 @@ func (s *site) Pull(_ string, question []byte, _ bool, then func([]byte, error))
 	s.asked, s.answer = append(s.asked, question), then
 }
 
-func startWithNeighbour(s *fixture.Host, h *site) *Uplink {
+func startWithNeighbour(s *syncfixture.Host, h *site) *Uplink {
 	s.T.Helper()
 	return startUplink(s, Config{Near: h, Neighbours: peers.NewNeighbours(s.Rep.Origin().Node(), rand.New(rand.NewPCG(1, 2)))})
 }
@@ -38,7 +38,7 @@ func startWithNeighbour(s *fixture.Host, h *site) *Uplink {
 // TestNeighbourIsAsked: an edge without a core asks its neighbour again and again.
 func TestNeighbourIsAsked(t *testing.T) {
 	t.Parallel()
-	s, h := fixture.NewHost(t, "edge-1"), &site{}
+	s, h := syncfixture.NewHost(t, "edge-1"), &site{}
 	u := startWithNeighbour(s, h)
 	asked := func(want int) {
 		t.Helper()
@@ -61,11 +61,11 @@ func TestNeighbourIsAsked(t *testing.T) {
 // failed. What forked is not asked for again.
 func TestNeighbourGives(t *testing.T) {
 	t.Parallel()
-	other := fixture.NewHost(t, "edge-2")
-	other.Open(fixture.Space, "s1")
+	other := syncfixture.NewHost(t, "edge-2")
+	other.Open(syncfixture.Space, "s1")
 	giver := startWithNeighbour(other, &site{})
 	for _, failing := range []error{nil, errors.New("disk full")} {
-		s, h := fixture.NewHost(t, "edge-1"), &site{}
+		s, h := syncfixture.NewHost(t, "edge-1"), &site{}
 		u := startWithNeighbour(s, h)
 		s.Time = s.Time.Later(peers.PullWait)
 		u.Wake()
@@ -73,7 +73,7 @@ func TestNeighbourGives(t *testing.T) {
 		if _, err := giver.Neighbours.Hear(h.asked[0], true, func(answer []byte) { h.answer(answer, nil) }); err != nil {
 			t.Fatal(err)
 		}
-		feed := protocol.Feed{Space: fixture.Space, Origin: other.Origin()}
+		feed := protocol.Feed{Space: syncfixture.Space, Origin: other.Origin()}
 		if !slices.Contains(s.Inputs, protocol.EdgeInput(protocol.Brought{Feed: feed, From: 1})) {
 			t.Errorf("with error %v the machine is told %v, want what a neighbour brought", failing, s.Inputs)
 		}
@@ -91,10 +91,10 @@ func TestNeighbourGives(t *testing.T) {
 // TestNeighbourWaits: a neighbour is answered once, when this node writes or when its time is over.
 func TestNeighbourWaits(t *testing.T) {
 	t.Parallel()
-	asker, h := fixture.NewHost(t, "edge-3"), &site{}
+	asker, h := syncfixture.NewHost(t, "edge-3"), &site{}
 	asker.Time = asker.Time.Later(peers.PullWait)
 	startWithNeighbour(asker, h)
-	s := fixture.NewHost(t, "edge-1")
+	s := syncfixture.NewHost(t, "edge-1")
 	u := startWithNeighbour(s, &site{})
 	var answers []int
 	hear := func() {
@@ -109,7 +109,7 @@ func TestNeighbourWaits(t *testing.T) {
 	u.Wake()
 	hear()
 	for _, id := range []string{"s1", "s2"} {
-		s.Open(fixture.Space, id)
+		s.Open(syncfixture.Space, id)
 		u.Wake()
 	}
 	if want := []int{0, 1}; !slices.Equal(answers, want) {
@@ -119,7 +119,7 @@ func TestNeighbourWaits(t *testing.T) {
 
 // rewriter is a store whose test carries out the last rewrite.
 type rewriter struct {
-	*fixture.Host
+	*syncfixture.Host
 	r    origins.Rewrite
 	then func(origins.Reissued, error)
 }
@@ -132,11 +132,11 @@ func (w *rewriter) Rewrite(r origins.Rewrite, then func(origins.Reissued, error)
 // nothing else. They get no more until that is done.
 func TestReissueKnowsOfNeighbours(t *testing.T) {
 	t.Parallel()
-	asker, h := fixture.NewHost(t, "edge-3"), &site{}
+	asker, h := syncfixture.NewHost(t, "edge-3"), &site{}
 	asker.Time = asker.Time.Later(peers.PullWait)
 	startWithNeighbour(asker, h)
-	s := fixture.NewHost(t, "edge-1")
-	s.Open(fixture.Space, "before")
+	s := syncfixture.NewHost(t, "edge-1")
+	s.Open(syncfixture.Space, "before")
 	u, w, answers := startWithNeighbour(s, &site{}), &rewriter{Host: s}, 0
 	u.host = w
 	hear := func() (leave func()) {
@@ -147,7 +147,7 @@ func TestReissueKnowsOfNeighbours(t *testing.T) {
 		}
 		return leave
 	}
-	own := protocol.Feed{Space: fixture.Space, Origin: s.Origin()}
+	own := protocol.Feed{Space: syncfixture.Space, Origin: s.Origin()}
 	check := func(want vclock.Seq) {
 		t.Helper()
 		before := answers
@@ -163,7 +163,7 @@ func TestReissueKnowsOfNeighbours(t *testing.T) {
 		leave()
 		w.then(origins.Reissued{}, nil)
 	}
-	s.Open(fixture.Space, "since")
+	s.Open(syncfixture.Space, "since")
 	check(0)
 	hear()
 	check(2)
@@ -173,7 +173,7 @@ func TestReissueKnowsOfNeighbours(t *testing.T) {
 	check(0)
 	shows, err := protocol.DecodeMessage(h.asked[0])
 	ask, _ := shows.(protocol.Attach)
-	ask.Everything, ask.Spaces = false, []protocol.SpaceHeads{{Space: fixture.Space, Left: true,
+	ask.Everything, ask.Spaces = false, []protocol.SpaceHeads{{Space: syncfixture.Space, Left: true,
 		Feeds: []protocol.OriginHead{{Origin: own.Origin, Head: protocol.Head{Seq: 1, Chain: protocol.Chain{1}}}}}}
 	if h.asked[0], _ = protocol.AppendMessage(nil, ask); err != nil || h.asked[0] == nil {
 		t.Fatalf("no question: %v", err)
@@ -185,7 +185,7 @@ func TestReissueKnowsOfNeighbours(t *testing.T) {
 // An edge says when it has more spaces than a question to a neighbour can list.
 func TestSpacesBeyondAQuestionAreTold(t *testing.T) {
 	t.Parallel()
-	s, h := fixture.NewHost(t, "edge-1"), &site{}
+	s, h := syncfixture.NewHost(t, "edge-1"), &site{}
 	u := startUplink(s, Config{Near: h, Neighbours: peers.NewNeighbours("edge-1", rand.New(rand.NewPCG(1, 2))),
 		Machine: protocol.EdgeConfig{Everything: true}})
 	for _, c := range []struct {

@@ -6,15 +6,15 @@ import (
 	"testing"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/sync/fixture"
 	"github.com/causeway-sync/causeway/internal/sync/refill"
+	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
 // TestVisits: a core node asks the others before it lets edges attach, and again when it may lack something.
 func TestVisits(t *testing.T) {
 	t.Parallel()
-	s := fixture.NewHost(t, "core-1")
+	s := syncfixture.NewHost(t, "core-1")
 	u := startUplink(s, Config{Refill: refill.New(rand.New(rand.NewPCG(1, 2)))})
 	s.Time = s.Time.Later(time.Second)
 	u.Input(protocol.LinkUp{})

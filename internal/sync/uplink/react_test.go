@@ -6,10 +6,10 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/fixture"
 	"github.com/causeway-sync/causeway/internal/sync/health"
 	"github.com/causeway-sync/causeway/internal/sync/origins"
 	"github.com/causeway-sync/causeway/internal/sync/repair"
+	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -69,12 +69,12 @@ func TestNotReissued(t *testing.T) {
 		{err: errors.New("disk full"), passing: true, tries: 2},
 		{err: errors.New("too much"), tries: 1, renewed: 1},
 	} {
-		s := fixture.NewHost(t, "edge-1")
+		s := syncfixture.NewHost(t, "edge-1")
 		u := startUplink(s, Config{})
-		s.Open(fixture.Space, "a")
-		s.Open(fixture.Space, "b")
+		s.Open(syncfixture.Space, "a")
+		s.Open(syncfixture.Space, "b")
 		s.Failing, s.Temporary = c.err, c.passing
-		forked := protocol.FeedSeq{Feed: protocol.Feed{Space: fixture.Space, Origin: s.Origin()}, Seq: 1}
+		forked := protocol.FeedSeq{Feed: protocol.Feed{Space: syncfixture.Space, Origin: s.Origin()}, Seq: 1}
 		u.reissue(origins.Reaction{Renew: true, Reissue: &forked})
 		renewed := s.Renewed
 		s.Time = s.Time.Later(repair.RepairEvery)
@@ -88,7 +88,7 @@ func TestNotReissued(t *testing.T) {
 // TestNotRenewed: a new origin is tried for until the store has one.
 func TestNotRenewed(t *testing.T) {
 	t.Parallel()
-	s := fixture.NewHost(t, "edge-1")
+	s := syncfixture.NewHost(t, "edge-1")
 	u, before := startUplink(s, Config{}), s.Origin()
 	s.NotRenewed = errors.New("disk full")
 	u.renew("a fork")

@@ -12,10 +12,10 @@ import (
 	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/sync/ahead"
 	"github.com/causeway-sync/causeway/internal/sync/delivery"
-	"github.com/causeway-sync/causeway/internal/sync/fixture"
 	"github.com/causeway-sync/causeway/internal/sync/guests"
 	"github.com/causeway-sync/causeway/internal/sync/origins"
 	"github.com/causeway-sync/causeway/internal/sync/writes"
+	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
@@ -23,18 +23,18 @@ import (
 
 // newcomer is an edge that has nothing yet of a space with one session, "s". The test answers its questions.
 type newcomer struct {
-	*fixture.Host
+	*syncfixture.Host
 	u     *Uplink
-	core  *fixture.Host
+	core  *syncfixture.Host
 	set   *ahead.Set
 	asked []func(error) // each has the core answer, or fails
 }
 
 func newNewcomer(t *testing.T) *newcomer {
 	t.Helper()
-	e := &newcomer{Host: fixture.NewHost(t, "edge-1"), core: fixture.NewHost(t, "core-1")}
-	e.core.Open(fixture.Space, "s")
-	e.core.Do(fixture.Space, "s", saying("hello"))
+	e := &newcomer{Host: syncfixture.NewHost(t, "edge-1"), core: syncfixture.NewHost(t, "core-1")}
+	e.core.Open(syncfixture.Space, "s")
+	e.core.Do(syncfixture.Space, "s", saying("hello"))
 	e.start()
 	e.attach(2)
 	return e
@@ -52,7 +52,7 @@ func (e *newcomer) start() {
 func (e *newcomer) attach(ops int) {
 	granted := protocol.AttachGranted{Core: "core-1"}
 	if ops > 0 {
-		granted.Behind = []protocol.FeedSeq{{Feed: protocol.Feed{Space: fixture.Space, Origin: e.core.Origin()}, Seq: 2}}
+		granted.Behind = []protocol.FeedSeq{{Feed: protocol.Feed{Space: syncfixture.Space, Origin: e.core.Origin()}, Seq: 2}}
 	}
 	e.u.Availability.observe(protocol.Incoming{}, []protocol.Fact{granted}, false)
 	e.u.Wake()
@@ -87,7 +87,7 @@ var errWaits = errors.New("the request waits")
 // visit asks for a session. The result is errWaits until the request is served.
 func (e *newcomer) visit(id string) *error {
 	result := errWaits
-	e.u.Availability.Await(Request{Space: fixture.Space, Session: id, Serve: func(_ uint64, err error) { result = err }})
+	e.u.Availability.Await(Request{Space: syncfixture.Space, Session: id, Serve: func(_ uint64, err error) { result = err }})
 	return &result
 }
 
@@ -95,7 +95,7 @@ func (e *newcomer) visit(id string) *error {
 func (e *newcomer) fetch() {
 	e.T.Helper()
 	served := e.visit("s")
-	if e.answer(nil); *served != nil || e.set.Of(fixture.Space, "s") == nil {
+	if e.answer(nil); *served != nil || e.set.Of(syncfixture.Space, "s") == nil {
 		e.T.Fatalf("the session is not here: %v", *served)
 	}
 }
@@ -104,13 +104,13 @@ func (e *newcomer) say(text string) {
 	e.T.Helper()
 	e.MustUpdate(func(tx session.Tx) error {
 		now := replica.Now{Wall: e.WallTime}
-		return e.set.Write(tx, e.Rep, now, fixture.Space, "s", func(tx session.Tx) error {
-			a, err := writes.WriteIn(tx, e.Rep, now, session.Command{Space: fixture.Space, Session: "s", Do: saying(text)})
+		return e.set.Write(tx, e.Rep, now, syncfixture.Space, "s", func(tx session.Tx) error {
+			a, err := writes.WriteIn(tx, e.Rep, now, session.Command{Space: syncfixture.Space, Session: "s", Do: saying(text)})
 			e.Changes.Note(a.Grown.Feed, a.Grown.Head)
 			return err
 		})
 	})
-	e.u.Availability.Wrote(fixture.Space)
+	e.u.Availability.Wrote(syncfixture.Space)
 }
 
 // shows fails unless clients see these messages in "s".
@@ -118,7 +118,7 @@ func (e *newcomer) shows(want ...string) {
 	e.T.Helper()
 	var got []string
 	err := e.View(func(r session.Reader) error {
-		list, _, err := views.Messages(e.set.Over(r), fixture.Space, "s", session.Query{})
+		list, _, err := views.Messages(e.set.Over(r), syncfixture.Space, "s", session.Query{})
 		for _, m := range list {
 			got = append(got, string(m.Content[1:len(m.Content)-1]))
 		}
@@ -147,12 +147,12 @@ func TestSessionComesAhead(t *testing.T) {
 	if *first != errWaits || *second != errWaits || len(e.asked) != 1 {
 		t.Fatalf("got %v, %v and %d questions; want two requests that wait for one", *first, *second, len(e.asked))
 	}
-	if e.answer(nil); *first != nil || *second != nil || !e.u.Availability.Behind(fixture.Space) || e.u.Availability.Complete() {
-		t.Fatalf("got %v, %v, behind %v; want both served while the space is on its way", *first, *second, e.u.Availability.Behind(fixture.Space))
+	if e.answer(nil); *first != nil || *second != nil || !e.u.Availability.Behind(syncfixture.Space) || e.u.Availability.Complete() {
+		t.Fatalf("got %v, %v, behind %v; want both served while the space is on its way", *first, *second, e.u.Availability.Behind(syncfixture.Space))
 	}
 	e.say("from the edge")
 	e.shows("hello", "from the edge")
-	e.core.Do(fixture.Space, "s", session.Append{Messages: []session.Draft{{ID: "late", Role: "user", Content: []byte(`"later"`)}}})
+	e.core.Do(syncfixture.Space, "s", session.Append{Messages: []session.Draft{{ID: "late", Role: "user", Content: []byte(`"later"`)}}})
 	e.Pass(time.Second)
 	e.u.Tick()
 	e.answer(nil)
@@ -160,8 +160,8 @@ func TestSessionComesAhead(t *testing.T) {
 	e.deliver(1)
 	e.shows("hello", "from the edge", "later")
 	e.deliver(3)
-	if e.u.Tick(); e.set != nil || e.u.Availability.Behind(fixture.Space) || !e.u.Availability.Complete() {
-		t.Errorf("sessions %v are still ahead, behind %v, complete %v", e.set.All(), e.u.Availability.Behind(fixture.Space), e.u.Availability.Complete())
+	if e.u.Tick(); e.set != nil || e.u.Availability.Behind(syncfixture.Space) || !e.u.Availability.Complete() {
+		t.Errorf("sessions %v are still ahead, behind %v, complete %v", e.set.All(), e.u.Availability.Behind(syncfixture.Space), e.u.Availability.Complete())
 	}
 	e.shows("hello", "from the edge", "later")
 }
@@ -172,7 +172,7 @@ func TestLittleIsLacking(t *testing.T) {
 	t.Parallel()
 	e := newNewcomer(t)
 	e.u.cfg.AheadOps = 3
-	e.Open(fixture.Space, "mine")
+	e.Open(syncfixture.Space, "mine")
 	unknown, known := e.visit("s"), e.visit("mine")
 	if *unknown != errWaits || *known != nil || len(e.asked) > 0 {
 		t.Fatalf("got %v and %v after %d questions, want that the unknown session waits, after none", *unknown, *known, len(e.asked))
@@ -188,11 +188,11 @@ func TestLittleIsLacking(t *testing.T) {
 func TestIDOfAnotherSessionAhead(t *testing.T) {
 	t.Parallel()
 	e := newNewcomer(t)
-	e.core.Open(fixture.Space, "other")
-	e.core.Do(fixture.Space, "s", saying("again"))
+	e.core.Open(syncfixture.Space, "other")
+	e.core.Do(syncfixture.Space, "s", saying("again"))
 	e.fetch()
 	err := e.View(func(r session.Reader) error {
-		_, err := views.MessageByID(e.set.Over(r), fixture.Space, "s", fmt.Sprint(e.core.Origin(), ".3"))
+		_, err := views.MessageByID(e.set.Over(r), syncfixture.Space, "s", fmt.Sprint(e.core.Origin(), ".3"))
 		return err
 	})
 	if !errors.Is(err, session.ErrNoMessage) {
@@ -211,14 +211,14 @@ func TestNoAnswerForASession(t *testing.T) {
 	if e.answer(errors.New("no responders")); *e.visit("s") != nil || len(e.asked) > 0 {
 		t.Errorf("the core is asked again at once")
 	}
-	if !e.u.Availability.MayLack(fixture.Space, "s") {
+	if !e.u.Availability.MayLack(syncfixture.Space, "s") {
 		t.Error("the session counts as one that does not exist")
 	}
 	e.Pass(aheadPause)
 	e.fetch()
 	served = e.visit("none")
-	asked := e.u.Availability.MayLack(fixture.Space, "none")
-	if e.answer(nil); *served != nil || !asked || e.u.Availability.MayLack(fixture.Space, "none") {
+	asked := e.u.Availability.MayLack(syncfixture.Space, "none")
+	if e.answer(nil); *served != nil || !asked || e.u.Availability.MayLack(syncfixture.Space, "none") {
 		t.Errorf("the answer that there is no such session does not count: %v", *served)
 	}
 }
@@ -232,8 +232,8 @@ func TestRestartWithASessionAhead(t *testing.T) {
 	e.u.Tick()
 	e.start()
 	written, never := e.visit("s"), e.visit("never")
-	if e.Pass(firstAttach + time.Second); !errors.Is(*written, refusal.ErrSessionAway) || *never != nil || !e.u.Availability.Behind(fixture.Space) {
-		t.Errorf("got %v and %v, behind %v; want one session away, the other served, and behind", *written, *never, e.u.Availability.Behind(fixture.Space))
+	if e.Pass(firstAttach + time.Second); !errors.Is(*written, refusal.ErrSessionAway) || *never != nil || !e.u.Availability.Behind(syncfixture.Space) {
+		t.Errorf("got %v and %v, behind %v; want one session away, the other served, and behind", *written, *never, e.u.Availability.Behind(syncfixture.Space))
 	}
 	e.attach(2)
 	e.fetch()
@@ -246,7 +246,7 @@ func TestCausesOfAWriteNeverCome(t *testing.T) {
 	e := newNewcomer(t)
 	e.fetch()
 	e.say("from the edge")
-	e.core = fixture.NewHost(t, "core-1")
+	e.core = syncfixture.NewHost(t, "core-1")
 	e.attach(0)
 	e.Pass(aheadAfter - time.Second)
 	if e.u.Tick(); e.set == nil || e.Renewed > 0 {
@@ -263,9 +263,9 @@ func TestRewriteDropsSessions(t *testing.T) {
 	t.Parallel()
 	e := newNewcomer(t)
 	e.fetch()
-	e.core.Open(fixture.Space, "other")
+	e.core.Open(syncfixture.Space, "other")
 	served := e.visit("other")
-	e.u.giveWay(protocol.FeedSeq{Feed: protocol.Feed{Space: fixture.Space, Origin: e.core.Origin()}})
+	e.u.giveWay(protocol.FeedSeq{Feed: protocol.Feed{Space: syncfixture.Space, Origin: e.core.Origin()}})
 	e.Rewritten(origins.Reissued{}, nil)
 	if e.answer(nil); e.set != nil || *served != nil {
 		t.Errorf("sessions %v are ahead, the request: %v", e.set.All(), *served)
@@ -277,10 +277,10 @@ func TestCopyFetchesNoSession(t *testing.T) {
 	t.Parallel()
 	for name, own := range map[string]int{"ops that it lacks": 0, "other ops under the same numbers": 2} {
 		e := newNewcomer(t)
-		e.core = fixture.NewHost(t, "edge-1")
-		e.core.Open(fixture.Space, "s")
+		e.core = syncfixture.NewHost(t, "edge-1")
+		e.core.Open(syncfixture.Space, "s")
 		for i := range own {
-			e.Open(fixture.Space, fmt.Sprint("mine-", i))
+			e.Open(syncfixture.Space, fmt.Sprint("mine-", i))
 		}
 		served := e.visit("s")
 		if e.answer(nil); e.set != nil || *served != nil {
@@ -292,16 +292,16 @@ func TestCopyFetchesNoSession(t *testing.T) {
 // Ops of others that depend on what a copy of the edge wrote do not fit what the edge itself wrote under those numbers.
 func TestOpsUponAnotherCopy(t *testing.T) {
 	t.Parallel()
-	e, twin := newNewcomer(t), fixture.NewHost(t, "edge-1")
-	e.Open(fixture.Space, "s")
+	e, twin := newNewcomer(t), syncfixture.NewHost(t, "edge-1")
+	e.Open(syncfixture.Space, "s")
 	twin.WallTime++
-	twin.Open(fixture.Space, "s")
+	twin.Open(syncfixture.Space, "s")
 	f, err := protocol.DecodeUpload(twin.Upload(1, 1))
 	if err != nil {
 		t.Fatal(err)
 	}
 	e.core.Ingest([]*protocol.Frame{f}, func([]replica.Ingested, []error, error) {})
-	e.core.Do(fixture.Space, "s", saying("to the copy"))
+	e.core.Do(syncfixture.Space, "s", saying("to the copy"))
 	served := e.visit("s")
 	if e.answer(nil); e.set != nil || *served != nil {
 		t.Errorf("sessions %v are ahead, the request: %v", e.set.All(), *served)
@@ -314,7 +314,7 @@ func TestLongSessionComesInFewTrips(t *testing.T) {
 	trips := func(each time.Duration) (n int) {
 		e := newNewcomer(t)
 		for range 500 {
-			e.core.Do(fixture.Space, "s", saying(string(slices.Repeat([]byte("x"), 2<<10))))
+			e.core.Do(syncfixture.Space, "s", saying(string(slices.Repeat([]byte("x"), 2<<10))))
 		}
 		for e.visit("s"); len(e.asked) > 0; n++ {
 			next := e.asked[0]
@@ -322,7 +322,7 @@ func TestLongSessionComesInFewTrips(t *testing.T) {
 			e.Pass(each)
 			next(nil)
 		}
-		if e.set.Of(fixture.Space, "s") == nil {
+		if e.set.Of(syncfixture.Space, "s") == nil {
 			t.Errorf("the session is not here after %d answers of %v each", n, each)
 		}
 		return n
@@ -337,7 +337,7 @@ func TestLargeSessionComesWithItsSpace(t *testing.T) {
 	e := newNewcomer(t)
 	long := string(slices.Repeat([]byte("x"), 200<<10))
 	for range ahead.MaxBytes/len(long) + 1 {
-		e.core.Do(fixture.Space, "s", saying(long))
+		e.core.Do(syncfixture.Space, "s", saying(long))
 	}
 	served := e.visit("s")
 	e.answer(nil)
@@ -351,12 +351,12 @@ func TestCheckpointsComeAhead(t *testing.T) {
 	t.Parallel()
 	e := newNewcomer(t)
 	x := session.Checkpoint{Held: vclock.Of(vclock.Dot{Origin: e.core.Origin(), Seq: 2})}
-	e.core.Do(fixture.Space, session.CheckpointSession, x)
+	e.core.Do(syncfixture.Space, session.CheckpointSession, x)
 	served := e.visit(session.CheckpointSession)
 	e.answer(nil)
 	var got vclock.Vector
 	err := e.View(func(r session.Reader) (err error) {
-		got, err = session.Version{Checkpoint: x.ID()}.Vector(e.set.Over(r), fixture.Space)
+		got, err = session.Version{Checkpoint: x.ID()}.Vector(e.set.Over(r), syncfixture.Space)
 		return err
 	})
 	if *served != nil || err != nil || got.Compare(x.Held) != vclock.Equal {

@@ -8,8 +8,8 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/feedheads"
-	"github.com/causeway-sync/causeway/internal/sync/fixture"
 	"github.com/causeway-sync/causeway/internal/sync/sweep"
+	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
@@ -17,7 +17,7 @@ import (
 
 // confirmedHost notes what the core has confirmed.
 type confirmedHost struct {
-	*fixture.Host
+	*syncfixture.Host
 	acked map[vclock.Origin]vclock.Seq
 }
 
@@ -26,11 +26,11 @@ func (h confirmedHost) Acked(a protocol.FeedSeq) { h.acked[a.Origin] = a.Seq }
 // The store is as an earlier release left it: with a checkpoint, and without a baseline.
 func TestStartLeavesOutCoveredFeeds(t *testing.T) {
 	t.Parallel()
-	s := fixture.NewHost(t, "edge-1")
+	s := syncfixture.NewHost(t, "edge-1")
 	writeAs := func(origin vclock.Origin) protocol.Feed {
 		s.Rep.Renew(origin)
-		s.Open(fixture.Space, "s-"+origin.Node()+string(origin[len(origin)-1:]))
-		return protocol.Feed{Space: fixture.Space, Origin: origin}
+		s.Open(syncfixture.Space, "s-"+origin.Node()+string(origin[len(origin)-1:]))
+		return protocol.Feed{Space: syncfixture.Space, Origin: origin}
 	}
 	released, unsent, foreign, carried := writeAs("edge-1~a"), writeAs("edge-1~b"), writeAs("edge-2~a"), writeAs("edge-2~b")
 	lost := writeAs("edge-2~c")
@@ -39,10 +39,10 @@ func TestStartLeavesOutCoveredFeeds(t *testing.T) {
 	s.MustUpdate(func(tx session.Tx) error { return MarkUnconfirmed(tx, carried) })
 	var due []session.Command
 	s.MustUpdate(func(tx session.Tx) (err error) {
-		due, err = sweep.Checkpoints(tx, "core-1", sweep.Changed{Space: fixture.Space}, 2, s.WallTime)
+		due, err = sweep.Checkpoints(tx, "core-1", sweep.Changed{Space: syncfixture.Space}, 2, s.WallTime)
 		return err
 	})
-	s.Do(fixture.Space, session.CheckpointSession, due[0].Do)
+	s.Do(syncfixture.Space, session.CheckpointSession, due[0].Do)
 	s.Rep.Renew("edge-1~c")
 
 	wantDiffering := func(want ...vclock.Origin) {
@@ -65,7 +65,7 @@ func TestStartLeavesOutCoveredFeeds(t *testing.T) {
 		t.Errorf("the head of a covered feed stays in memory: %v", head)
 	}
 
-	s.Disk.Rot([]byte("f/"+fixture.Space+"\x00"+string(foreign.Origin)), rand.New(rand.NewPCG(1, 1)))
+	s.Disk.Rot([]byte("f/"+syncfixture.Space+"\x00"+string(foreign.Origin)), rand.New(rand.NewPCG(1, 1)))
 	host := confirmedHost{s, map[vclock.Origin]vclock.Seq{}}
 	m := protocol.DefaultEdgeConfig()
 	m.Node, m.Instance, m.Cluster, m.Origin = "edge-1", "i2", "main", s.Rep.Origin()
@@ -92,11 +92,11 @@ func TestStartLeavesOutCoveredFeeds(t *testing.T) {
 
 func TestRebaseWritesNothingToADeletedSpace(t *testing.T) {
 	t.Parallel()
-	s := fixture.NewHost(t, "edge-1")
+	s := syncfixture.NewHost(t, "edge-1")
 	readBefore := protocol.Checkpoint{ID: session.CheckpointID{1}, Heads: []protocol.OriginHead{{Origin: "edge-2~a", Head: protocol.Head{Seq: 1}}}}
-	startUplink(s, Config{}).rebase(fixture.Space, readBefore)
+	startUplink(s, Config{}).rebase(syncfixture.Space, readBefore)
 	s.MustUpdate(func(tx session.Tx) error {
-		baseline, feeds, err := replica.Differing(tx, fixture.Space)
+		baseline, feeds, err := replica.Differing(tx, syncfixture.Space)
 		if baseline != (session.CheckpointID{}) || len(feeds) > 0 {
 			t.Errorf("an empty space has the baseline %x and lists %v", baseline, feeds)
 		}

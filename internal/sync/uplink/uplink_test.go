@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/fixture"
 	"github.com/causeway-sync/causeway/internal/sync/ingest"
 	"github.com/causeway-sync/causeway/internal/sync/origins"
 	"github.com/causeway-sync/causeway/internal/sync/syncconfig"
+	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
@@ -22,17 +22,17 @@ import (
 // write has changed, and what waited, in its order.
 func TestOrderOfInputs(t *testing.T) {
 	t.Parallel()
-	s := fixture.NewHost(t, "edge-1")
+	s := syncfixture.NewHost(t, "edge-1")
 	u := startUplink(s, Config{})
 	u.state = stateRewriting
 	u.Input(protocol.LinkUp{Core: "core-1"})
 	u.Input(protocol.Incoming{})
 	u.Input(protocol.LinkDown{})
-	s.Open(fixture.Space, "s1")
+	s.Open(syncfixture.Space, "s1")
 	if len(s.Inputs) > 0 {
 		t.Fatalf("got %v during a write, want nothing", s.Inputs)
 	}
-	u.goOn(protocol.NotRemade{Feed: protocol.Feed{Space: fixture.Space, Origin: s.Origin()}})
+	u.goOn(protocol.NotRemade{Feed: protocol.Feed{Space: syncfixture.Space, Origin: s.Origin()}})
 	var got []string
 	for _, in := range s.Inputs {
 		got = append(got, fmt.Sprintf("%T", in))
@@ -49,12 +49,12 @@ func TestOrderOfInputs(t *testing.T) {
 // The machine is told of both in that order, before what waits.
 func TestForksInTurn(t *testing.T) {
 	t.Parallel()
-	s := fixture.NewHost(t, "edge-1")
+	s := syncfixture.NewHost(t, "edge-1")
 	u := startUplink(s, Config{})
 	var forked []protocol.FeedSeq
 	var want []protocol.EdgeInput
 	for _, o := range []vclock.Origin{"edge-2~aaaaaaaa", "edge-3~aaaaaaaa"} {
-		f := protocol.FeedSeq{Feed: protocol.Feed{Space: fixture.Space, Origin: o}, Seq: 3}
+		f := protocol.FeedSeq{Feed: protocol.Feed{Space: syncfixture.Space, Origin: o}, Seq: 3}
 		forked = append(forked, f)
 		want = append(want, protocol.Replaced{Feed: f.Feed, Head: protocol.Head{Seq: f.Seq}})
 		u.facts = append(u.facts, protocol.Forked{Feed: f.Feed, After: f.Seq, At: f.Seq + 1})
@@ -76,7 +76,7 @@ func TestForksInTurn(t *testing.T) {
 func TestGuestLeaves(t *testing.T) {
 	t.Parallel()
 	const idle = time.Minute
-	s := fixture.NewHost(t, "edge-1")
+	s := syncfixture.NewHost(t, "edge-1")
 	u := startUplink(s, Config{Settings: syncconfig.Settings{GuestIdle: idle}})
 	if err := u.Guests.Enter("market"); err != nil {
 		t.Fatal(err)
@@ -101,7 +101,7 @@ func TestGuestLeaves(t *testing.T) {
 // TestGuestIsCurrent: who waits for a space is told that it is here, whatever is noticed besides.
 func TestGuestIsCurrent(t *testing.T) {
 	t.Parallel()
-	s := fixture.NewHost(t, "edge-1")
+	s := syncfixture.NewHost(t, "edge-1")
 	u := startUplink(s, Config{Settings: syncconfig.Settings{GuestIdle: time.Minute}})
 	served := 0
 	defer u.Availability.Await(Request{Space: "market", Guest: true, Serve: func(seen uint64, err error) {
@@ -124,10 +124,10 @@ func TestGuestIsCurrent(t *testing.T) {
 // is read again.
 func TestTick(t *testing.T) {
 	t.Parallel()
-	s := fixture.NewHost(t, "edge-1")
+	s := syncfixture.NewHost(t, "edge-1")
 	u := startUplink(s, Config{})
-	s.Open(fixture.Space, "a")
-	feed := protocol.Feed{Space: fixture.Space, Origin: s.Origin()}
+	s.Open(syncfixture.Space, "a")
+	feed := protocol.Feed{Space: syncfixture.Space, Origin: s.Origin()}
 	if !s.Disk.Rot([]byte("f/"+feed.Space+"\x00"+string(feed.Origin)), rand.New(rand.NewPCG(1, 2))) {
 		t.Fatal("no head is damaged")
 	}
@@ -154,10 +154,10 @@ func TestDue(t *testing.T) {
 // failed. What came meanwhile is taken after it.
 func TestDeliveries(t *testing.T) {
 	t.Parallel()
-	other := fixture.NewHost(t, "edge-2")
+	other := syncfixture.NewHost(t, "edge-2")
 	var ins []protocol.Ingest
 	for i := range vclock.Seq(3) {
-		other.Open(fixture.Space, fmt.Sprint("s", i))
+		other.Open(syncfixture.Space, fmt.Sprint("s", i))
 		m, err := protocol.DecodeMessage(other.Upload(i+1, 1))
 		if err != nil {
 			t.Fatal(err)
@@ -165,7 +165,7 @@ func TestDeliveries(t *testing.T) {
 		frames := []protocol.Frame{m.(protocol.Upload).Frame}
 		ins = append(ins, protocol.Ingest{Attachment: 1, N: uint64(i + 1), Frames: frames})
 	}
-	s := fixture.NewHost(t, "edge-1")
+	s := syncfixture.NewHost(t, "edge-1")
 	u := startUplink(s, Config{})
 	// result gives the deliveries that the machine is told of, negative if they were not taken.
 	result := func(in ...protocol.Ingest) (list []int) {
@@ -201,9 +201,9 @@ func TestDeliveries(t *testing.T) {
 func TestBigDeliveries(t *testing.T) {
 	t.Parallel()
 	const half = ingest.MaxEdgeIngestOps * 3 / 4
-	other := fixture.NewHost(t, "edge-2")
+	other := syncfixture.NewHost(t, "edge-2")
 	for i := range 2 * half {
-		other.Open(fixture.Space, fmt.Sprint("s", i))
+		other.Open(syncfixture.Space, fmt.Sprint("s", i))
 	}
 	var ins []protocol.Ingest
 	for i := range 2 {
@@ -214,10 +214,10 @@ func TestBigDeliveries(t *testing.T) {
 		frames := []protocol.Frame{m.(protocol.Upload).Frame}
 		ins = append(ins, protocol.Ingest{Attachment: 1, N: uint64(i + 1), Frames: frames})
 	}
-	s := fixture.NewHost(t, "edge-1")
+	s := syncfixture.NewHost(t, "edge-1")
 	startUplink(s, Config{}).carryOut(&protocol.EdgeOutput{Ingest: ins})
 	err := s.Disk.View(func(r session.Reader) error {
-		head, err := replica.HeadOf(r, protocol.Feed{Space: fixture.Space, Origin: other.Origin()})
+		head, err := replica.HeadOf(r, protocol.Feed{Space: syncfixture.Space, Origin: other.Origin()})
 		if head.Seq != 2*half {
 			t.Errorf("got %d ops, want %d", head.Seq, 2*half)
 		}
@@ -231,11 +231,11 @@ func TestBigDeliveries(t *testing.T) {
 // TestHeadIsToldOnce: a feed that is read again and did not grow is no news for the machine.
 func TestHeadIsToldOnce(t *testing.T) {
 	t.Parallel()
-	s := fixture.NewHost(t, "edge-1")
+	s := syncfixture.NewHost(t, "edge-1")
 	u := startUplink(s, Config{})
-	s.Open(fixture.Space, "a")
+	s.Open(syncfixture.Space, "a")
 	u.Wake()
-	f := protocol.Feed{Space: fixture.Space, Origin: s.Origin()}
+	f := protocol.Feed{Space: syncfixture.Space, Origin: s.Origin()}
 	s.Changes.Touch(f, s.Changes.Head(f))
 	s.Inputs = nil
 	u.Wake()
@@ -245,11 +245,11 @@ func TestHeadIsToldOnce(t *testing.T) {
 }
 
 // startUplink starts a loop over the host.
-func startUplink(s *fixture.Host, cfg Config) *Uplink {
+func startUplink(s *syncfixture.Host, cfg Config) *Uplink {
 	s.T.Helper()
 	m := protocol.DefaultEdgeConfig()
 	m.Node, m.Instance, m.Cluster, m.Origin = s.Rep.Origin().Node(), "i1", "main", s.Rep.Origin()
-	m.Spaces, m.Near = []string{fixture.Space}, cfg.Near != nil
+	m.Spaces, m.Near = []string{syncfixture.Space}, cfg.Near != nil
 	m.Everything = cfg.Machine.Everything
 	cfg.Machine = m
 	u, err := New(s, cfg, rand.New(rand.NewPCG(1, 2)))
@@ -265,7 +265,7 @@ func startUplink(s *fixture.Host, cfg Config) *Uplink {
 }
 
 // grant answers the last attach, as a single core node that holds these spaces.
-func grant(s *fixture.Host, u *Uplink, spaces ...protocol.SpaceState) {
+func grant(s *syncfixture.Host, u *Uplink, spaces ...protocol.SpaceState) {
 	s.T.Helper()
 	u.Input(protocol.Received{Message: protocol.Attached{Part: protocol.Part{N: 1}, Request: s.Attach.Request, Attachment: 1, Store: "core-1",
 		Incarnation: "a", Stores: 1, StoresRequired: 1, Partitions: 1, Quiet: time.Hour, Spaces: spaces}})
@@ -277,12 +277,12 @@ func grant(s *fixture.Host, u *Uplink, spaces ...protocol.SpaceState) {
 // The machine takes growth of any own feed but the present one for ops that the core has.
 func TestMachineLearnsOfAnOriginBetweenItsFeeds(t *testing.T) {
 	t.Parallel()
-	g := fixture.NewGuestMachine(t, 0)
+	g := syncfixture.NewGuestMachine(t, 0)
 	u := startUplink(g.Host, Config{})
-	g.Open(fixture.Space, "before")
+	g.Open(syncfixture.Space, "before")
 	g.HardwareTime += time.Hour
 	change := g.Commit(nil)
-	g.Open(fixture.Space, "after")
+	g.Open(syncfixture.Space, "after")
 	u.Wake()
 	var got []string
 	for _, in := range g.Inputs {

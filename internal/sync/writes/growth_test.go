@@ -11,29 +11,29 @@ import (
 	"github.com/causeway-sync/causeway/internal/session/listing"
 	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/sync/delivery"
-	"github.com/causeway-sync/causeway/internal/sync/fixture"
 	"github.com/causeway-sync/causeway/internal/sync/writes"
+	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
 // everyday lists what is done all the time with session "s".
-var everyday = map[string]func(*fixture.Peer, session.Tx) error{
-	"append": func(p *fixture.Peer, tx session.Tx) error {
-		_, err := writes.WriteIn(tx, p.Rep, p.Moment(), session.Command{Space: fixture.Space, Session: "s", Do: fixture.Say("hi")})
+var everyday = map[string]func(*syncfixture.Peer, session.Tx) error{
+	"append": func(p *syncfixture.Peer, tx session.Tx) error {
+		_, err := writes.WriteIn(tx, p.Rep, p.Moment(), session.Command{Space: syncfixture.Space, Session: "s", Do: syncfixture.Say("hi")})
 		return err
 	},
-	"read the tail": func(_ *fixture.Peer, tx session.Tx) error {
-		_, _, err := views.Messages(tx, fixture.Space, "s", session.Query{Tail: true, Limit: 20})
+	"read the tail": func(_ *syncfixture.Peer, tx session.Tx) error {
+		_, _, err := views.Messages(tx, syncfixture.Space, "s", session.Query{Tail: true, Limit: 20})
 		return err
 	},
-	"list by name": func(_ *fixture.Peer, tx session.Tx) error {
-		_, _, err := listing.List(tx, fixture.Space, listing.ListQuery{ByName: true, Limit: 1})
+	"list by name": func(_ *syncfixture.Peer, tx session.Tx) error {
+		_, _, err := listing.List(tx, syncfixture.Space, listing.ListQuery{ByName: true, Limit: 1})
 		return err
 	},
-	"deliver the last op": func(p *fixture.Peer, tx session.Tx) error {
-		f := protocol.Feed{Space: fixture.Space, Origin: p.Rep.Origin()}
+	"deliver the last op": func(p *syncfixture.Peer, tx session.Tx) error {
+		f := protocol.Feed{Space: syncfixture.Space, Origin: p.Rep.Origin()}
 		head, err := replica.HeadOf(tx, f)
 		if err == nil {
 			_, err = replica.FrameAt(tx, f, head.Seq, replica.Budget{Ops: 1, Bytes: 1})
@@ -45,38 +45,38 @@ var everyday = map[string]func(*fixture.Peer, session.Tx) error{
 // Everyday work touches as many records in a store of ten times the size. Only its numbers are longer.
 func TestCostsStayFlat(t *testing.T) {
 	t.Parallel()
-	for what, grow := range map[string]func(p *fixture.Peer, i int){
-		"messages": func(p *fixture.Peer, _ int) { p.Must("s", fixture.Say("more")) },
-		"sessions": func(p *fixture.Peer, i int) { p.Must(fmt.Sprint("t", i), session.OpenSession{}) },
-		"leaves": func(p *fixture.Peer, i int) {
+	for what, grow := range map[string]func(p *syncfixture.Peer, i int){
+		"messages": func(p *syncfixture.Peer, _ int) { p.Must("s", syncfixture.Say("more")) },
+		"sessions": func(p *syncfixture.Peer, i int) { p.Must(fmt.Sprint("t", i), session.OpenSession{}) },
+		"leaves": func(p *syncfixture.Peer, i int) {
 			p.Must("s", session.PatchContext{Patch: fmt.Appendf(nil, `{"k%d":1}`, i)})
 		},
-		"spaces": func(p *fixture.Peer, i int) {
+		"spaces": func(p *syncfixture.Peer, i int) {
 			p.MustUpdate(func(tx session.Tx) error {
 				_, err := writes.WriteIn(tx, p.Rep, p.Moment(), session.Command{Space: fmt.Sprint("shop-", i), Session: "s", Do: session.OpenSession{}})
 				return err
 			})
 		},
-		"origins of the space": func(p *fixture.Peer, i int) {
+		"origins of the space": func(p *syncfixture.Peer, i int) {
 			defer p.Rep.Renew(p.Rep.Origin())
 			p.Rep.Renew(vclock.Origin(fmt.Sprintf("edge-1~%08d", i)))
 			p.Must(fmt.Sprint("t", i), session.OpenSession{})
 		},
 	} {
-		costs := func(n int) map[string]*fixture.Metered {
-			p := fixture.NewPeer(t, "edge-1")
+		costs := func(n int) map[string]*syncfixture.Metered {
+			p := syncfixture.NewPeer(t, "edge-1")
 			p.Must("a", session.OpenSession{}) // the first of a list by name
 			p.Must("s", session.OpenSession{})
 			for i := range n {
 				grow(p, i)
 			}
 			for range 30 {
-				p.Must("s", fixture.Say("recent"))
+				p.Must("s", syncfixture.Say("recent"))
 			}
-			got := map[string]*fixture.Metered{}
+			got := map[string]*syncfixture.Metered{}
 			for _, name := range slices.Sorted(maps.Keys(everyday)) {
 				p.MustUpdate(func(tx session.Tx) error {
-					got[name] = &fixture.Metered{Tx: tx}
+					got[name] = &syncfixture.Metered{Tx: tx}
 					return everyday[name](p, got[name])
 				})
 			}
@@ -96,10 +96,10 @@ func TestBytesOfAStoredMessage(t *testing.T) {
 	t.Parallel()
 	const content = 500
 	for _, n := range []int{40, 400} {
-		p := fixture.NewPeer(t, "edge-1")
+		p := syncfixture.NewPeer(t, "edge-1")
 		p.Must("s", session.OpenSession{})
 		for range n {
-			p.Must("s", fixture.Say(strings.Repeat("x", content)))
+			p.Must("s", syncfixture.Say(strings.Repeat("x", content)))
 		}
 		stored := 0
 		p.MustView(func(r session.Reader) error {
@@ -120,11 +120,11 @@ func TestBytesOfAStoredMessage(t *testing.T) {
 // The core half bounds deliveries by the bytes that it is told of.
 func TestReadTellsItsBytes(t *testing.T) {
 	t.Parallel()
-	p := fixture.NewPeer(t, "edge-1")
+	p := syncfixture.NewPeer(t, "edge-1")
 	p.Must("s", session.OpenSession{})
-	p.Must("s", fixture.Say(strings.Repeat("x", 10_000)))
+	p.Must("s", syncfixture.Say(strings.Repeat("x", 10_000)))
 	p.MustView(func(r session.Reader) error {
-		got, err := delivery.ReadMissing(r, protocol.ReadMissing{Space: fixture.Space, MaxOps: 9, MaxBytes: 1 << 20})
+		got, err := delivery.ReadMissing(r, protocol.ReadMissing{Space: syncfixture.Space, MaxOps: 9, MaxBytes: 1 << 20})
 		if got.Read.Bytes < 10_000 || got.Read.Bytes > 11_000 {
 			t.Errorf("a read of a message of 10,000 bytes tells of %d", got.Read.Bytes)
 		}

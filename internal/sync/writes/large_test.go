@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/fixture"
 	"github.com/causeway-sync/causeway/internal/sync/writes"
+	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -15,7 +15,7 @@ import (
 // wait does not depend on how large the context is.
 func TestLargeContextCostsOthersNothing(t *testing.T) {
 	t.Parallel()
-	p := fixture.NewPeer(t, "edge-1")
+	p := syncfixture.NewPeer(t, "edge-1")
 	p.Must("s", session.OpenSession{})
 	for part := range 10 {
 		leaves := map[string]int{}
@@ -35,14 +35,14 @@ func TestLargeContextCostsOthersNothing(t *testing.T) {
 		"add":      session.AdjustContext{Changes: []session.Adjustment{{Path: "/cart/p5/9", By: 1}}},
 		"insert":   session.AdjustContext{Changes: []session.Adjustment{{Kind: session.SetInsert, Path: "/tags", Value: []byte("1")}}},
 		"activate": session.Move{To: "active"},
-		"say":      fixture.Say("hi"),
+		"say":      syncfixture.Say("hi"),
 	} {
 		var a writes.Answer
-		c := fixture.Metered{}
+		c := syncfixture.Metered{}
 		p.MustUpdate(func(tx session.Tx) (err error) {
 			p.WallTime++
-			c = fixture.Metered{Tx: tx}
-			a, err = writes.WriteIn(&c, p.Rep, p.Moment(), session.Command{Space: fixture.Space, Session: "s", Do: do})
+			c = syncfixture.Metered{Tx: tx}
+			a, err = writes.WriteIn(&c, p.Rep, p.Moment(), session.Command{Space: syncfixture.Space, Session: "s", Do: do})
 			return err
 		})
 		if c.Records > 2*writes.MaxAnswerRecords {
@@ -54,8 +54,8 @@ func TestLargeContextCostsOthersNothing(t *testing.T) {
 		if a.Document != nil || !a.Large {
 			t.Fatalf("%s: the answer has a document", name)
 		}
-		p.Must("s", fixture.Say("in between"))
-		p.MustView(func(r session.Reader) error { return a.Show(r, fixture.Space) })
+		p.Must("s", syncfixture.Say("in between"))
+		p.MustView(func(r session.Reader) error { return a.Show(r, syncfixture.Space) })
 		seen := struct {
 			Cart map[string]map[string]json.RawMessage
 		}{}

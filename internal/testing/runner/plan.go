@@ -26,7 +26,7 @@ var (
 	// other tests leave, and no race detector. The tests of their callers run the same code under the detector.
 	computing = group{"sim/scenario", "sim", "internal/session/...", "sim/check", "sim/plan", "sim/generate", "sim/ledger", "sim/internal/...", "sim/mistakes", "vclock", "clocksync", "conflict/...", "protocol/...",
 		"internal/format/...", "internal/chatfile", "internal/sync/...", "internal/store/migrate", "internal/region", "internal/rollout/...", "internal/store/journal",
-		"internal/testing/purity", "internal/search"}
+		"internal/testing/purity", "internal/testing/syncfixture", "internal/search"}
 	// These packages lie among those, but their tests start goroutines.
 	concurrent = group{"internal/sync/ahead"}
 	// These packages test other programs: Python, JavaScript, a browser, or binaries that were built without the detector.
