@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/store/storetest"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/testing/storetest"
 )
 
 // filesBelow calls visit for each file and directory below dir.

@@ -8,8 +8,8 @@ import (
 
 	"github.com/causeway-sync/causeway/client"
 	"github.com/causeway-sync/causeway/edge"
-	"github.com/causeway-sync/causeway/internal/store/storetest"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/testing/storetest"
 )
 
 // A plain backup becomes an encrypted node, whose backup needs the key and becomes an encrypted node again.

@@ -17,9 +17,9 @@ import (
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session/approvals"
 	"github.com/causeway-sync/causeway/internal/store/disk"
-	"github.com/causeway-sync/causeway/internal/store/storetest"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 	"github.com/causeway-sync/causeway/internal/testing/need"
+	"github.com/causeway-sync/causeway/internal/testing/storetest"
 	"github.com/causeway-sync/causeway/internal/testing/streamtest"
 )
 

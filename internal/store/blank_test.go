@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/store"
-	"github.com/causeway-sync/causeway/internal/store/storetest"
+	"github.com/causeway-sync/causeway/internal/testing/storetest"
 )
 
 // messageBytes is the size of the op record of a message of 500 bytes.

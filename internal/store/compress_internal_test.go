@@ -13,7 +13,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/keyring"
 	"github.com/causeway-sync/causeway/internal/store/kv"
-	"github.com/causeway-sync/causeway/internal/store/storetest"
+	"github.com/causeway-sync/causeway/internal/testing/storetest"
 )
 
 const testThreshold = 256

@@ -12,7 +12,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/store/disk"
-	"github.com/causeway-sync/causeway/internal/store/storetest"
+	"github.com/causeway-sync/causeway/internal/testing/storetest"
 )
 
 // The text is in no file as it is, so only a search that decompresses can tell whether the compaction has removed it.

@@ -15,7 +15,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/store/disk"
-	"github.com/causeway-sync/causeway/internal/store/storetest"
+	"github.com/causeway-sync/causeway/internal/testing/storetest"
 )
 
 // writes are numbered writes by many callers.

@@ -17,7 +17,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/store/disk"
 	"github.com/causeway-sync/causeway/internal/store/keyring"
-	"github.com/causeway-sync/causeway/internal/store/storetest"
+	"github.com/causeway-sync/causeway/internal/testing/storetest"
 )
 
 func ringOf(t *testing.T, letters string) *keyring.Ring {

@@ -12,7 +12,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store"
-	"github.com/causeway-sync/causeway/internal/store/storetest"
+	"github.com/causeway-sync/causeway/internal/testing/storetest"
 )
 
 // running is an open store with its Run.

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/store/storetest"
+	"github.com/causeway-sync/causeway/internal/testing/storetest"
 )
 
 // F8: another program fills the disk of the streams, and gives the room back. They take

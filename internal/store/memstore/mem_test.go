@@ -10,7 +10,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/kv"
 	"github.com/causeway-sync/causeway/internal/store/memstore"
-	"github.com/causeway-sync/causeway/internal/store/storetest"
+	"github.com/causeway-sync/causeway/internal/testing/storetest"
 )
 
 type driver struct{ *memstore.Mem }

@@ -7,8 +7,8 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/causeway-sync/causeway/internal/store/storetest"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/testing/storetest"
 )
 
 // Another program has taken every free byte, the node's reserve included.

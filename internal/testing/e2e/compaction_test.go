@@ -9,10 +9,10 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/node/compaction"
 	"github.com/causeway-sync/causeway/internal/run/config"
-	"github.com/causeway-sync/causeway/internal/store/storetest"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 	"github.com/causeway-sync/causeway/internal/testing/porttest"
 	"github.com/causeway-sync/causeway/internal/testing/seedtest"
+	"github.com/causeway-sync/causeway/internal/testing/storetest"
 )
 
 const shortestDeadline = config.Duration(10 * time.Second)

@@ -13,11 +13,11 @@ import (
 	"github.com/causeway-sync/causeway/internal/node/compaction"
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/service"
-	"github.com/causeway-sync/causeway/internal/store/storetest"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 	"github.com/causeway-sync/causeway/internal/testing/porttest"
 	"github.com/causeway-sync/causeway/internal/testing/releases"
 	"github.com/causeway-sync/causeway/internal/testing/seedtest"
+	"github.com/causeway-sync/causeway/internal/testing/storetest"
 )
 
 const storeKey, nextStoreKey = "2nYc0Qm7c1vJk8mB5xT4aZr9LwE6sHdU", "q8Fz3Kp1Vb7Nx0Gt5Ry2Mw9Cj4Ls6DaH"

@@ -14,7 +14,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/search"
 	"github.com/causeway-sync/causeway/internal/store/disk"
 	"github.com/causeway-sync/causeway/internal/store/keyring"
-	"github.com/causeway-sync/causeway/internal/store/storetest"
+	"github.com/causeway-sync/causeway/internal/testing/storetest"
 	"github.com/causeway-sync/causeway/internal/testing/streamtest"
 )
 

@@ -14,7 +14,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/backup"
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/search"
-	"github.com/causeway-sync/causeway/internal/store/storetest"
 	"github.com/causeway-sync/causeway/internal/testing/datatest"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 	"github.com/causeway-sync/causeway/internal/testing/need"
@@ -22,6 +21,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/testing/porttest"
 	"github.com/causeway-sync/causeway/internal/testing/releases"
 	"github.com/causeway-sync/causeway/internal/testing/seedtest"
+	"github.com/causeway-sync/causeway/internal/testing/storetest"
 	"github.com/causeway-sync/causeway/protocol"
 )
 

@@ -29,7 +29,7 @@ func TestJudge(t *testing.T) {
 		{"protocol/live", modulePath + "/protocol/replica", false},
 		{"protocol/live", modulePath + "/internal/node", true},
 		{"internal/store", modulePath + "/internal/api/httpapi", true},
-		{"internal/store/storetest", modulePath + "/internal/store", false},
+		{"internal/testing/storetest", modulePath + "/internal/store", false},
 		{"internal/node", modulePath + "/internal/store", false},
 		{"internal/node", modulePath + "/edge", true},
 		{"internal/node", modulePath + "/internal/api/httpapi", true},

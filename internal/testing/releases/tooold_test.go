@@ -13,8 +13,8 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/service"
-	"github.com/causeway-sync/causeway/internal/store/storetest"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/testing/storetest"
 )
 
 // An edge of 0.4.0 clears and writes offline while another site writes. The upgraded core refuses that edge, and lists it
