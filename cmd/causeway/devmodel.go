@@ -18,7 +18,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/modelserver"
 	"github.com/causeway-sync/causeway/internal/modelserver/scripted"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
-	"github.com/causeway-sync/causeway/internal/run/outbound"
+	"github.com/causeway-sync/causeway/internal/run/process"
 )
 
 const (
@@ -85,7 +85,7 @@ func (d *devCluster) openCloud(ctx context.Context, log *slog.Logger) error {
 // each node sends the key itself.
 func relayTo(base *url.URL, log *slog.Logger) http.Handler {
 	proxy := &httputil.ReverseProxy{
-		Transport: outbound.Transport(),
+		Transport: process.OutboundTransport(),
 		Rewrite: func(r *httputil.ProxyRequest) {
 			r.SetURL(base)
 			r.Out.Header["Idempotency-Key"] = nil // is not sent; has net/http try again if the server had closed a reused connection

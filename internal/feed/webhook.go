@@ -20,7 +20,7 @@ import (
 
 	standardwebhooks "github.com/standard-webhooks/standard-webhooks/libraries/go"
 
-	"github.com/causeway-sync/causeway/internal/run/outbound"
+	"github.com/causeway-sync/causeway/internal/run/process"
 )
 
 // webhook posts each batch as {"changes": […]}.
@@ -38,7 +38,7 @@ func openWebhook(ctx context.Context, u *url.URL, o Options, secure *tls.Config,
 	if secure != nil && u.Scheme != "https" {
 		return nil, errors.New("--tls-ca and --tls-cert need an address with https://")
 	}
-	transport := outbound.Transport()
+	transport := process.OutboundTransport()
 	if secure != nil {
 		transport.TLSClientConfig = secure
 	}

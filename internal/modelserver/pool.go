@@ -61,7 +61,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/format/responses"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
-	"github.com/causeway-sync/causeway/internal/run/outbound"
+	"github.com/causeway-sync/causeway/internal/run/process"
 	"github.com/causeway-sync/causeway/internal/run/telemetry"
 	"github.com/causeway-sync/causeway/internal/service"
 )
@@ -171,7 +171,7 @@ type Pool struct {
 // New reads the keys of a valid configuration, and starts to check its servers.
 // Keys in Vault are read at their first use, so that a node starts without Vault.
 func New(ctx context.Context, c Config, o Options) (*Pool, error) {
-	transport := outbound.Transport()
+	transport := process.OutboundTransport()
 	transport.MaxIdleConnsPerHost, transport.MaxResponseHeaderBytes = idleConnections, maxHeaderBytes
 	p := &Pool{secrets: o.Secrets, log: cmp.Or(o.Log, slog.New(slog.DiscardHandler)), firstProbe: cmp.Or(o.FirstProbe, firstProbe),
 		pingPatience: cmp.Or(o.PingPatience, pingPatience), hangLimit: cmp.Or(o.HangLimit, hangLimit), traces: o.Traces}

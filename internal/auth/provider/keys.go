@@ -22,7 +22,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/token"
 	"github.com/causeway-sync/causeway/internal/format/textfile"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
-	"github.com/causeway-sync/causeway/internal/run/outbound"
+	"github.com/causeway-sync/causeway/internal/run/process"
 )
 
 // Limits on fetching the keys of an identity provider.
@@ -64,7 +64,7 @@ type providerKeys struct {
 // logged and left to be replaced: the cluster's own tokens must work without it.
 func openProviderKeys(c *Config, dir string, log *slog.Logger) *providerKeys {
 	k := &providerKeys{from: c.Keys, log: log.With(slog.String("issuer", c.Issuer)), wait: KeysWait,
-		client: &http.Client{Transport: outbound.Transport(), Timeout: keysTimeout, CheckRedirect: keepTLS}, wake: make(chan struct{}, 1)}
+		client: &http.Client{Transport: process.OutboundTransport(), Timeout: keysTimeout, CheckRedirect: keepTLS}, wake: make(chan struct{}, 1)}
 	if !isURL(c.Keys) {
 		return k
 	}

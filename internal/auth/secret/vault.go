@@ -22,7 +22,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/format/textfile"
 	"github.com/causeway-sync/causeway/internal/run/config"
-	"github.com/causeway-sync/causeway/internal/run/outbound"
+	"github.com/causeway-sync/causeway/internal/run/process"
 )
 
 // VaultConfig says where HashiCorp Vault is, and who asks (AppRole).
@@ -118,7 +118,7 @@ type Vault struct {
 const vaultTimeout = 10 * time.Second // one call
 
 func newVault(c VaultConfig, data string, log *slog.Logger) (*Vault, error) {
-	transport := outbound.Transport()
+	transport := process.OutboundTransport()
 	transport.TLSClientConfig = &tls.Config{MinVersion: tls.VersionTLS12}
 	if c.CA != "" {
 		text, err := os.ReadFile(c.CA)

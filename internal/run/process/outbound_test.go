@@ -1,4 +1,4 @@
-package outbound
+package process
 
 import (
 	"context"
@@ -15,7 +15,7 @@ func TestDeadConnection(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		dials := 0
-		transport := Transport()
+		transport := OutboundTransport()
 		transport.Proxy, transport.Protocols = nil, new(http.Protocols)
 		transport.Protocols.SetUnencryptedHTTP2(true)
 		transport.DialContext = func(context.Context, string, string) (net.Conn, error) {
