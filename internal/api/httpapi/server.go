@@ -24,7 +24,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/audit"
 	"github.com/causeway-sync/causeway/internal/auth/token"
 	"github.com/causeway-sync/causeway/internal/modelserver"
-	"github.com/causeway-sync/causeway/internal/run/panics"
+	"github.com/causeway-sync/causeway/internal/run/process"
 	"github.com/causeway-sync/causeway/internal/run/telemetry"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/intake"
@@ -127,7 +127,7 @@ func NewServer(svc service.Service, o Options) *Server {
 		WriteTimeout:      exchange.AnswerTimeout,
 		IdleTimeout:       idleTimeout,
 		MaxHeaderBytes:    MaxHeaderBytes + MaxAddressBytes,
-		ErrorLog:          panics.ServerLog(log),
+		ErrorLog:          process.ServerLog(log),
 		ConnState:         newIdleConns(clients / 2).note,
 		ConnContext: func(ctx context.Context, conn net.Conn) context.Context {
 			return a.auth.WithCaller(countStreams(ctx, conn), conn)

@@ -6,7 +6,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi/exchange"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/problem"
-	"github.com/causeway-sync/causeway/internal/run/panics"
+	"github.com/causeway-sync/causeway/internal/run/process"
 )
 
 // Waiting answers for a node that cannot open yet: it lives, and is not ready. why is asked
@@ -23,5 +23,5 @@ func Waiting(log *slog.Logger, why func() error) *http.Server {
 	})
 	return &http.Server{Handler: h, ReadHeaderTimeout: exchange.HeaderTimeout, ReadTimeout: exchange.BodyTimeout, WriteTimeout: exchange.AnswerTimeout,
 		IdleTimeout: idleTimeout, MaxHeaderBytes: MaxHeaderBytes, HTTP2: http2Config(),
-		ErrorLog: panics.ServerLog(log)}
+		ErrorLog: process.ServerLog(log)}
 }

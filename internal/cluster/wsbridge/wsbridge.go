@@ -18,7 +18,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/cluster/bus"
 	"github.com/causeway-sync/causeway/internal/cluster/link"
-	"github.com/causeway-sync/causeway/internal/run/panics"
+	"github.com/causeway-sync/causeway/internal/run/process"
 )
 
 // bridge has the settings of [Serve].
@@ -53,7 +53,7 @@ func (b bridge) serve(ctx context.Context, l net.Listener) error {
 	acceptor := link.NewWebSocketAcceptor(b.patience)
 	srv := &http.Server{
 		ReadTimeout: b.patience, WriteTimeout: b.patience, MaxHeaderBytes: socketHeaderBytes,
-		ErrorLog: panics.ServerLog(b.log),
+		ErrorLog: process.ServerLog(b.log),
 		Handler: http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
 			edge, err := acceptor.Accept(w, req)
 			if err == nil {

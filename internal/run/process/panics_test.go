@@ -1,4 +1,4 @@
-package panics_test
+package process_test
 
 import (
 	"log/slog"
@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/causeway-sync/causeway/internal/run/panics"
+	"github.com/causeway-sync/causeway/internal/run/process"
 )
 
 // lines takes each line of a log. It is closed by nobody.
@@ -31,7 +31,7 @@ func faulty(_ http.ResponseWriter, r *http.Request) {
 
 func serve(t *testing.T, http2 bool) (*httptest.Server, lines) {
 	logged, srv := make(lines, 16), httptest.NewUnstartedServer(http.HandlerFunc(faulty))
-	srv.Config.ErrorLog = panics.ServerLog(slog.New(slog.NewTextHandler(logged, &slog.HandlerOptions{Level: slog.LevelDebug})))
+	srv.Config.ErrorLog = process.ServerLog(slog.New(slog.NewTextHandler(logged, &slog.HandlerOptions{Level: slog.LevelDebug})))
 	srv.EnableHTTP2 = http2
 	srv.StartTLS()
 	t.Cleanup(srv.Close)

@@ -1,7 +1,4 @@
-// Package panics logs the panics that a node survives, such as that of an HTTP handler.
-//
-// The value of a panic may quote a session. So the log has only the stack, and the message of a runtime error.
-package panics
+package process
 
 import (
 	"context"
@@ -10,8 +7,12 @@ import (
 	"strings"
 )
 
-// Log writes an error for a panic. value is the text of what recover returned.
-func Log(to *slog.Logger, value, stack string) {
+// This file logs the panics that a node survives, such as that of an HTTP handler.
+//
+// The value of a panic may quote a session. So the log has only the stack, and the message of a runtime error.
+
+// LogPanic writes an error for a panic. value is the text of what recover returned.
+func LogPanic(to *slog.Logger, value, stack string) {
 	if !strings.HasPrefix(value, "runtime error: ") {
 		value = "[withheld]"
 	}
@@ -19,7 +20,7 @@ func Log(to *slog.Logger, value, stack string) {
 		slog.String("error", value), slog.String("stack", stack))
 }
 
-// ServerLog returns the ErrorLog for an HTTP server. It passes the panics of handlers to [Log]. The server's other
+// ServerLog returns the ErrorLog for an HTTP server. It passes the panics of handlers to [LogPanic]. The server's other
 // messages get the level debug, because any client can cause them.
 func ServerLog(to *slog.Logger) *log.Logger { return log.New(serverLog{to}, "", 0) }
 
@@ -35,6 +36,6 @@ func (l serverLog) Write(p []byte) (int, error) {
 		return len(p), nil
 	}
 	_, value, _ := strings.Cut(rest[:stackAt], ": ")
-	Log(l.to, value, rest[stackAt+1:])
+	LogPanic(l.to, value, rest[stackAt+1:])
 	return len(p), nil
 }
