@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
-	"github.com/causeway-sync/causeway/internal/run/portcheck"
+	"github.com/causeway-sync/causeway/internal/run/process"
 )
 
 // awaitEvery is the pause between looks whether an address is there.
@@ -49,7 +49,7 @@ func Listens(l net.Listener) bool {
 // AwaitAddress returns when this machine has the address of a listener that somebody else
 // opens; the error is the end of ctx.
 func AwaitAddress(ctx context.Context, what, addr string, log *slog.Logger) error {
-	if portcheck.Free(ctx, addr) == nil {
+	if process.CheckPortFree(ctx, addr) == nil {
 		return nil
 	}
 	l, err := ListenLater(ctx, what, addr, log)

@@ -20,7 +20,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/cluster/replies"
 	"github.com/causeway-sync/causeway/internal/cluster/streamfiles"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
-	"github.com/causeway-sync/causeway/internal/run/portcheck"
+	"github.com/causeway-sync/causeway/internal/run/process"
 	"github.com/causeway-sync/causeway/internal/store/keyring"
 	"github.com/causeway-sync/causeway/internal/sync/streams"
 )
@@ -155,7 +155,7 @@ func probeAddress(ctx context.Context, addr string) error {
 	if addr == "" {
 		return nil
 	}
-	if err := portcheck.Free(ctx, addr); err != nil {
+	if err := process.CheckPortFree(ctx, addr); err != nil {
 		if oe, ok := errors.AsType[*net.OpError](err); ok {
 			err = oe.Err
 		}

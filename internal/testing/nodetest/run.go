@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/run/portcheck"
+	"github.com/causeway-sync/causeway/internal/run/process"
 	"github.com/causeway-sync/causeway/internal/testing/need"
 	"github.com/causeway-sync/causeway/internal/tool/launch"
 )
@@ -75,7 +75,7 @@ func (r *Running) End(t testing.TB) {
 	if err := <-r.done; err != nil && !errors.Is(err, context.Canceled) {
 		t.Errorf("a node or proxy ended with %v", err)
 	}
-	portcheck.AwaitForks()
+	process.AwaitForks()
 }
 
 // Run calls run in a goroutine, until stop is called or the test ends.

@@ -15,7 +15,7 @@ import (
 	"strconv"
 	"sync"
 
-	"github.com/causeway-sync/causeway/internal/run/portcheck"
+	"github.com/causeway-sync/causeway/internal/run/process"
 )
 
 // Loopback is the usual host of reserved ports.
@@ -68,7 +68,7 @@ func (s *Set) Reserve(host string, base int, offsets []int) error {
 			return errors.Join(ErrReserved, err, taken.Release())
 		}
 		taken.guards = append(taken.guards, guard)
-		if err := portcheck.Free(context.Background(), address(host, base+offset)); err != nil {
+		if err := process.CheckPortFree(context.Background(), address(host, base+offset)); err != nil {
 			return errors.Join(err, taken.Release())
 		}
 	}

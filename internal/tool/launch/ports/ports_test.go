@@ -4,7 +4,7 @@ import (
 	"net"
 	"testing"
 
-	"github.com/causeway-sync/causeway/internal/run/portcheck"
+	"github.com/causeway-sync/causeway/internal/run/process"
 )
 
 // Two sets share no memory, so they stand for two processes.
@@ -20,7 +20,7 @@ func TestReservationOutlastsTheServer(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if portcheck.Free(t.Context(), server.Addr().String()) == nil {
+		if process.CheckPortFree(t.Context(), server.Addr().String()) == nil {
 			t.Errorf("port %d counts as free while a server listens", port)
 		}
 		if err := server.Close(); err != nil {

@@ -1,4 +1,4 @@
-package portcheck
+package process
 
 import (
 	"os"

@@ -1,6 +1,6 @@
 //go:build !linux
 
-package portcheck
+package process
 
 // holdForks does nothing here. Package net may take the fork lock itself, and taking it twice can deadlock.
 func holdForks() (release func()) { return func() {} }

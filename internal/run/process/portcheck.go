@@ -1,14 +1,15 @@
-// Package portcheck tries out an address on which a server is about to listen.
-package portcheck
+package process
 
 import (
 	"context"
 	"net"
 )
 
-// Free returns the error that listening on a TCP address would give. The check leaves the address free, also in a
+// This file tries out an address on which a server is about to listen.
+
+// CheckPortFree returns the error that listening on a TCP address would give. The check leaves the address free, also in a
 // program that starts child processes.
-func Free(ctx context.Context, addr string) error {
+func CheckPortFree(ctx context.Context, addr string) error {
 	defer holdForks()()
 	var lc net.ListenConfig
 	l, err := lc.Listen(ctx, "tcp", addr)

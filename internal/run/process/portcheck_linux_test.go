@@ -1,4 +1,4 @@
-package portcheck_test
+package process_test
 
 import (
 	"errors"
@@ -7,7 +7,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/causeway-sync/causeway/internal/run/portcheck"
+	"github.com/causeway-sync/causeway/internal/run/process"
 	"github.com/causeway-sync/causeway/internal/testing/porttest"
 )
 
@@ -22,7 +22,7 @@ func TestChildProcessesDoNotKeepThePort(t *testing.T) {
 		started <- err
 	}()
 	for len(started) == 0 {
-		if err := portcheck.Free(t.Context(), addr); err != nil {
+		if err := process.CheckPortFree(t.Context(), addr); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -39,7 +39,7 @@ func TestPortInUseIsReported(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer l.Close()
-	if err := portcheck.Free(t.Context(), l.Addr().String()); !errors.Is(err, syscall.EADDRINUSE) {
+	if err := process.CheckPortFree(t.Context(), l.Addr().String()); !errors.Is(err, syscall.EADDRINUSE) {
 		t.Errorf("Free of a port in use = %v, want EADDRINUSE", err)
 	}
 }
