@@ -119,7 +119,7 @@ func (r *release) read(t target) error {
 	return nil
 }
 
-const versionFile = "internal/run/product/VERSION"
+const versionFile = "internal/run/process/VERSION"
 
 // readVersion returns the release number of the source. Only three numbers are spelled alike in all package formats.
 func readVersion(from string) (string, error) {

@@ -7,7 +7,7 @@ import (
 	"runtime"
 	"runtime/debug"
 
-	"github.com/causeway-sync/causeway/internal/run/product"
+	"github.com/causeway-sync/causeway/internal/run/process"
 )
 
 // buildVersion describes the running binary.
@@ -31,7 +31,7 @@ func readVersion() buildVersion {
 
 // versionOfBuild combines the release number with the commit that the linker recorded. Git tags are ignored.
 func versionOfBuild(info *debug.BuildInfo) buildVersion {
-	v := buildVersion{Version: product.Version(), Go: runtime.Version(), Platform: runtime.GOOS + "/" + runtime.GOARCH}
+	v := buildVersion{Version: process.Version(), Go: runtime.Version(), Platform: runtime.GOOS + "/" + runtime.GOARCH}
 	// After `go install MODULE@latest`, only the module's pseudo-version names the commit.
 	if m := regexp.MustCompile(`\d{14}-([0-9a-f]{12})$`).FindStringSubmatch(info.Main.Version); m != nil {
 		v.Revision = m[1]

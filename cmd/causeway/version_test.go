@@ -4,7 +4,7 @@ import (
 	"runtime/debug"
 	"testing"
 
-	"github.com/causeway-sync/causeway/internal/run/product"
+	"github.com/causeway-sync/causeway/internal/run/process"
 )
 
 func TestVersionIsTheNumberAndTheCommit(t *testing.T) {
@@ -22,7 +22,7 @@ func TestVersionIsTheNumberAndTheCommit(t *testing.T) {
 		{"go install", "v0.0.0-20300131120000-0123456789ab", nil, "+0123456789ab"},
 	} {
 		got := versionOfBuild(&debug.BuildInfo{Main: debug.Module{Version: c.module}, Settings: c.settings}).String()
-		if want := product.Version() + c.suffix; got != want {
+		if want := process.Version() + c.suffix; got != want {
 			t.Errorf("%s: version %q, want %q", c.name, got, want)
 		}
 	}

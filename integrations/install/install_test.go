@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/causeway-sync/causeway/internal/run/product"
+	"github.com/causeway-sync/causeway/internal/run/process"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 	"github.com/causeway-sync/causeway/internal/testing/need"
 )
@@ -122,7 +122,7 @@ func TestInstalls(t *testing.T) {
 		u.env = append([]string{"GOBIN=" + u.dir, "CGO_ENABLED=0"}, u.env...) // as make build, whose compiled packages are in the cache
 		u.install("docs/operate/install.md", "go install ")
 		latest := strings.TrimSpace(u.run("go list -m -f '{{.Version}}' github.com/causeway-sync/causeway@latest"))
-		want := product.Version()
+		want := process.Version()
 		if parts := strings.Split(latest, "-"); len(parts) == 3 { // a pseudo-version, which ends with the commit
 			want += "+" + parts[2]
 		}

@@ -8,7 +8,7 @@ import (
 	"regexp"
 	"testing"
 
-	"github.com/causeway-sync/causeway/internal/run/product"
+	"github.com/causeway-sync/causeway/internal/run/process"
 )
 
 // pip and npm read the version from a client's manifest, so each manifest has a copy of the release number. UPDATE=1
@@ -20,14 +20,14 @@ func TestClientsHaveTheVersion(t *testing.T) {
 		if err != nil || !line.Match(text) {
 			t.Fatalf("%s has no version (%v)", path, err)
 		}
-		checkGenerated(t, path, line.ReplaceAll(text, []byte(`${1}"`+product.Version()+`"`)))
+		checkGenerated(t, path, line.ReplaceAll(text, []byte(`${1}"`+process.Version()+`"`)))
 	}
 }
 
 func TestChangelogBeginsWithTheVersion(t *testing.T) {
 	t.Parallel()
-	if got := quote(t, "CHANGELOG.md", `(?m)^## (.*)`); got != product.Version() {
-		t.Errorf("the first section of CHANGELOG.md is %q, want %q", got, product.Version())
+	if got := quote(t, "CHANGELOG.md", `(?m)^## (.*)`); got != process.Version() {
+		t.Errorf("the first section of CHANGELOG.md is %q, want %q", got, process.Version())
 	}
 }
 

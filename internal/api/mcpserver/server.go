@@ -13,7 +13,7 @@ import (
 	"github.com/modelcontextprotocol/go-sdk/mcp"
 
 	"github.com/causeway-sync/causeway/client"
-	"github.com/causeway-sync/causeway/internal/run/product"
+	"github.com/causeway-sync/causeway/internal/run/process"
 )
 
 // API is the HTTP API of a node, such as an [Outside].
@@ -32,7 +32,7 @@ func Serve(ctx context.Context, api API, in io.ReadCloser, out io.WriteCloser) e
 type node struct{ api API }
 
 func newServer(api API) *mcp.Server {
-	s := mcp.NewServer(&mcp.Implementation{Name: "causeway", Title: "Causeway", Version: product.Version()}, &mcp.ServerOptions{
+	s := mcp.NewServer(&mcp.Implementation{Name: "causeway", Title: "Causeway", Version: process.Version()}, &mcp.ServerOptions{
 		Capabilities: &mcp.ServerCapabilities{},
 		Instructions: "Conversations that last. Pass the same session id again to go on with one: here, at another site, or after a restart.",
 	})

@@ -12,7 +12,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/api/httpapi/access"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/parse"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/problem"
-	"github.com/causeway-sync/causeway/internal/run/product"
+	"github.com/causeway-sync/causeway/internal/run/process"
 )
 
 // Description is the OpenAPI document and the page made from it.
@@ -124,7 +124,7 @@ func Describe(routes []Route, schemaNames map[reflect.Type]string, amend func(hu
 	doc := &huma.OpenAPI{
 		OpenAPI: "3.1.0",
 		Info: &huma.Info{
-			Title: "causeway", Version: product.Version(),
+			Title: "causeway", Version: process.Version(),
 			Description: "Sessions of conversations, kept at the edge and synced with a core cluster. The same on every node.",
 		},
 		Components: &huma.Components{Schemas: registry, SecuritySchemes: map[string]*huma.SecurityScheme{
