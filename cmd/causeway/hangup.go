@@ -10,7 +10,7 @@ import (
 	"strings"
 	"syscall"
 
-	"github.com/causeway-sync/causeway/internal/run/systemd"
+	"github.com/causeway-sync/causeway/internal/run/process"
 )
 
 // reloadable has the keys of the configuration that a running node takes over.
@@ -37,13 +37,13 @@ func reloadOnHangup[T any](ctx context.Context, hangups <-chan os.Signal, log *s
 		}
 		if err != nil {
 			log.Error("configuration not reloaded; nothing has changed", slog.Any("error", err))
-			systemd.Status(log, "configuration not reloaded: "+err.Error())
+			process.NotifyStatus(log, "configuration not reloaded: "+err.Error())
 		} else if keys := needRestart("", reflect.ValueOf(started), reflect.ValueOf(cfg)); len(keys) > 0 {
 			log.Warn("configuration reloaded, but some changes need a restart", slog.String("key", strings.Join(keys, ",")))
-			systemd.Status(log, "restart to apply: "+strings.Join(keys, ", "))
+			process.NotifyStatus(log, "restart to apply: "+strings.Join(keys, ", "))
 		} else {
 			log.Info("configuration reloaded")
-			systemd.Status(log, "")
+			process.NotifyStatus(log, "")
 		}
 	}
 }

@@ -18,7 +18,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/run/process"
-	"github.com/causeway-sync/causeway/internal/run/systemd"
 )
 
 func runEdge(ctx context.Context, args []string, std streams) error {
@@ -146,7 +145,7 @@ func runNode[T interface{ Validate() error }](
 		}
 		return err
 	})
-	systemd.Ready(log) // without waiting for a core or a quorum: the other nodes may start later
+	process.NotifyReady(log) // without waiting for a core or a quorum: the other nodes may start later
 	return n.Run(ctx)
 }
 

@@ -1,6 +1,4 @@
-// Package systemd tells the service manager how a node's start is going, by the protocol of sd_notify(3).
-// Outside a unit of Type=notify it does nothing.
-package systemd
+package process
 
 import (
 	"fmt"
@@ -12,25 +10,28 @@ import (
 	"github.com/coreos/go-systemd/v22/daemon"
 )
 
+// This file tells the service manager how a node's start is going, by the protocol of sd_notify(3).
+// Outside a unit of Type=notify it does nothing.
+
 const (
 	extendBy    = 90 * time.Second // systemd's default for a whole start
 	extendEvery = time.Second
 	maxStatus   = 500 // characters; systemd drops a message above 4096 bytes
 )
 
-// Ready lets "systemctl start" succeed.
-func Ready(log *slog.Logger) { notify(log, daemon.SdNotifyReady) }
+// NotifyReady lets "systemctl start" succeed.
+func NotifyReady(log *slog.Logger) { notify(log, daemon.SdNotifyReady) }
 
-// Status sets the line that "systemctl status" shows. An empty text removes the line.
-func Status(log *slog.Logger, text string) {
+// NotifyStatus sets the line that "systemctl status" shows. An empty text removes the line.
+func NotifyStatus(log *slog.Logger, text string) {
 	notify(log, fmt.Sprintf("STATUS=%.*s", maxStatus, strings.ReplaceAll(text, "\n", "; ")))
 }
 
-// ExtendStart keeps the start from timing out until done is called. It is for work whose length depends on the
+// ExtendStartTimeout keeps the start from timing out until done is called. It is for work whose length depends on the
 // stored data, such as a migration.
 //
 // HAZARD: do not wait for another machine meanwhile, or "systemctl start" may never return.
-func ExtendStart(log *slog.Logger) (done func()) {
+func ExtendStartTimeout(log *slog.Logger) (done func()) {
 	stop := make(chan struct{})
 	var extending sync.WaitGroup
 	extending.Go(func() {

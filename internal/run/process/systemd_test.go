@@ -1,4 +1,4 @@
-package systemd
+package process
 
 import (
 	"log/slog"
@@ -23,11 +23,11 @@ func TestMessages(t *testing.T) {
 		}
 	}
 	log := slog.Default()
-	Status(log, "wrong\nREADY=1")
+	NotifyStatus(log, "wrong\nREADY=1")
 	expect("STATUS=wrong; READY=1")
-	Status(log, strings.Repeat("ä", 5000))
+	NotifyStatus(log, strings.Repeat("ä", 5000))
 	expect("STATUS=" + strings.Repeat("ä", maxStatus))
-	defer ExtendStart(log)()
+	defer ExtendStartTimeout(log)()
 	for range 2 {
 		expect("EXTEND_TIMEOUT_USEC=90000000")
 	}
