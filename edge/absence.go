@@ -7,7 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/run/recentlog"
+	"github.com/causeway-sync/causeway/internal/run/process"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/protocol"
 )
@@ -59,7 +59,7 @@ func (a *absences) end(now time.Time) {
 	if a.obstacle != "" {
 		why += "; then " + a.obstacle
 	}
-	a.last = service.Absence{Since: now.Add(-now.Sub(a.since)).UTC().Truncate(time.Second), Until: now.UTC().Truncate(time.Second), Why: recentlog.Scrub(why)}
+	a.last = service.Absence{Since: now.Add(-now.Sub(a.since)).UTC().Truncate(time.Second), Until: now.UTC().Truncate(time.Second), Why: process.ScrubText(why)}
 	a.since = time.Time{}
 }
 

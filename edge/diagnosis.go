@@ -9,7 +9,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/cluster/findings"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
-	"github.com/causeway-sync/causeway/internal/run/recentlog"
+	"github.com/causeway-sync/causeway/internal/run/process"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/sync/health"
 	"github.com/causeway-sync/causeway/protocol"
@@ -84,7 +84,7 @@ func (l *coreLink) tellFindings(ctx context.Context, request uint64) error {
 	if l.confined(&st) {
 		findings.Confine(&f, l.reaches)
 	} else if err != nil {
-		f.Omitted[0] += ": " + recentlog.Scrub(err.Error())
+		f.Omitted[0] += ": " + process.ScrubText(err.Error())
 	}
 	if answer.Findings, err = findings.Encode(f); err != nil {
 		return err

@@ -10,7 +10,7 @@ import (
 	"io"
 	"slices"
 
-	"github.com/causeway-sync/causeway/internal/run/recentlog"
+	"github.com/causeway-sync/causeway/internal/run/process"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/sync/health"
 )
@@ -20,19 +20,19 @@ const (
 	maxJSONBytes   = 1 << 20
 )
 
-// Scrub applies [recentlog.Scrub] to the texts of a status that repeat errors.
+// Scrub applies [process.ScrubText] to the texts of a status that repeat errors.
 func Scrub(st *service.Status) {
 	for i := range st.Degraded {
-		st.Degraded[i].Detail = recentlog.Scrub(st.Degraded[i].Detail)
+		st.Degraded[i].Detail = process.ScrubText(st.Degraded[i].Detail)
 	}
 	for i := range st.Models {
-		st.Models[i].Reason = recentlog.Scrub(st.Models[i].Reason)
+		st.Models[i].Reason = process.ScrubText(st.Models[i].Reason)
 	}
 	for i := range st.Store.Problems {
-		st.Store.Problems[i] = recentlog.Scrub(st.Store.Problems[i])
+		st.Store.Problems[i] = process.ScrubText(st.Store.Problems[i])
 	}
 	if l := st.Link; l != nil {
-		l.Failure, l.Refused = recentlog.Scrub(l.Failure), recentlog.Scrub(l.Refused)
+		l.Failure, l.Refused = process.ScrubText(l.Failure), process.ScrubText(l.Refused)
 	}
 }
 
@@ -73,7 +73,7 @@ func Confine(f *service.Findings, serves func(space string) bool) {
 		st.Link.Refused = ""
 	}
 	for i, line := range f.Log {
-		f.Log[i] = recentlog.Bare(line)
+		f.Log[i] = process.BareLogLine(line)
 	}
 	f.Omitted = append(f.Omitted, "details that may name a space which this region does not serve")
 }

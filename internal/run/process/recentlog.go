@@ -1,8 +1,4 @@
-// Package recentlog keeps the last lines of a node's log in memory, in a form that may leave the machine.
-//
-// It keeps no debug lines, and of the attributes only numbers, times and the texts of known keys. So a new attribute is
-// withheld until somebody adds it to the list.
-package recentlog
+package process
 
 import (
 	"log/slog"
@@ -11,6 +7,11 @@ import (
 	"strings"
 	"sync"
 )
+
+// This file keeps the last lines of a node's log in memory, in a form that may leave the machine.
+//
+// It keeps no debug lines, and of the attributes only numbers, times and the texts of known keys. So a new attribute is
+// withheld until somebody adds it to the list.
 
 const (
 	maxLines     = 200
@@ -30,8 +31,8 @@ var (
 	head    = regexp.MustCompile(`^(?:time=\S+ )?level=\S+ msg=(?:"(?:[^"\\]|\\.)*"|\S*)`)
 )
 
-// Scrub returns at most 512 bytes of an error's text, without quoted input, tokens, and the passwords and queries of URLs.
-func Scrub(text string) string {
+// ScrubText returns at most 512 bytes of an error's text, without quoted input, tokens, and the passwords and queries of URLs.
+func ScrubText(text string) string {
 	return cut(address.ReplaceAllString(private.ReplaceAllString(text, withheld), "$1$2"), maxTextBytes)
 }
 
@@ -39,22 +40,22 @@ func cut(text string, bytes int) string {
 	return strings.Clone(strings.ToValidUTF8(text[:min(len(text), bytes)], ""))
 }
 
-// Bare returns a line without its attributes.
-func Bare(line string) string { return head.FindString(line) }
+// BareLogLine returns a line without its attributes.
+func BareLogLine(line string) string { return head.FindString(line) }
 
-// Log has the last 200 lines. The zero value is empty.
-type Log struct {
+// RecentLog has the last 200 lines. The zero value is empty.
+type RecentLog struct {
 	mu    sync.Mutex // guards lines
 	lines []string
 }
 
 // Beside returns a logger that writes to both log and l. The level of log does not apply to l.
-func (l *Log) Beside(log *slog.Logger) *slog.Logger {
+func (l *RecentLog) Beside(log *slog.Logger) *slog.Logger {
 	return slog.New(slog.NewMultiHandler(log.Handler(), slog.NewTextHandler(writer{l}, &slog.HandlerOptions{ReplaceAttr: filter})))
 }
 
 // Lines returns a copy of the lines, oldest first.
-func (l *Log) Lines() []string {
+func (l *RecentLog) Lines() []string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return append([]string{}, l.lines...)
@@ -65,13 +66,13 @@ func filter(_ []string, a slog.Attr) slog.Attr {
 	case kind != slog.KindString && kind != slog.KindAny:
 		return a
 	case slices.Contains(shown, a.Key):
-		return slog.String(a.Key, Scrub(a.Value.String()))
+		return slog.String(a.Key, ScrubText(a.Value.String()))
 	}
 	return slog.String(a.Key, withheld)
 }
 
 // writer takes one line with each call.
-type writer struct{ log *Log }
+type writer struct{ log *RecentLog }
 
 func (w writer) Write(line []byte) (int, error) {
 	l := w.log

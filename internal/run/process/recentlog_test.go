@@ -1,4 +1,4 @@
-package recentlog
+package process
 
 import (
 	"errors"
@@ -9,7 +9,7 @@ import (
 
 func TestWhatIsWithheld(t *testing.T) {
 	t.Parallel()
-	var recent Log
+	var recent RecentLog
 	var local strings.Builder
 	log := recent.Beside(slog.New(slog.NewTextHandler(&local, &slog.HandlerOptions{Level: slog.LevelDebug})))
 	log.Debug("PRIVATE")
@@ -25,14 +25,14 @@ func TestWhatIsWithheld(t *testing.T) {
 	if strings.Contains(local.String(), withheld) || strings.Count(local.String(), "\n") != 9 {
 		t.Errorf("the node's own log has changed:\n%s", &local)
 	}
-	if got := Bare(recent.Lines()[0]); !strings.HasSuffix(got, "level=INFO msg=kept") {
+	if got := BareLogLine(recent.Lines()[0]); !strings.HasSuffix(got, "level=INFO msg=kept") {
 		t.Errorf("Bare = %q", got)
 	}
 }
 
 func TestBounds(t *testing.T) {
 	t.Parallel()
-	var recent Log
+	var recent RecentLog
 	log, long := recent.Beside(slog.New(slog.DiscardHandler)), strings.Repeat("ä", 300)
 	for i := range maxLines + 7 {
 		log.Info("line", "n", i, "error", long, "why", long)
