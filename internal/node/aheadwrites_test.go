@@ -16,7 +16,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/api/httpapi"
 	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/refusal"
-	"github.com/causeway-sync/causeway/internal/run/inorder"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/retention"
@@ -32,9 +32,9 @@ func TestPipelinedWritesAhead(t *testing.T) {
 	_, edge := withAhead(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
 	defer cancel()
-	var line inorder.Line
+	var line lifecycle.Line
 	want := []string{`"hello"`}
-	places := make([]*inorder.Place, 64)
+	places := make([]*lifecycle.Place, 64)
 	for i := range places {
 		places[i] = line.Join(ctx)
 		want = append(want, fmt.Sprintf(`"%d"`, i))

@@ -7,7 +7,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/causeway-sync/causeway/internal/run/inorder"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store"
 )
@@ -18,7 +18,7 @@ func TestUpdatesInALine(t *testing.T) {
 	t.Parallel()
 	s := start(t, options(t))
 	refused := errors.New("refused")
-	var line inorder.Line
+	var line lifecycle.Line
 	var all sync.WaitGroup
 	const writes = 400
 	for i := range writes {

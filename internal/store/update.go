@@ -5,7 +5,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/run/inorder"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/disk"
 )
@@ -28,7 +28,7 @@ type request struct {
 // nil; it runs on the committer's goroutine and must not block. If ctx ends
 // before fn was begun, fn never runs and the cause is returned; afterwards
 // Update waits for the outcome. It needs [Store.Run]. Updates whose contexts
-// stand in one line (package inorder) are carried out in the order of the line.
+// stand in one line ([lifecycle.Line]) are carried out in the order of the line.
 // A context of [WithNextCommit] has the Update wait for another commit.
 //
 // Errors: [ErrReserve], [ErrShort], [ErrTooBig], [ErrClosed] say that nothing was written;
@@ -113,9 +113,9 @@ func (s *Store) outcome(r *request) error {
 }
 
 // enqueue hands a request to the committer, in its place in the line of ctx;
-// see package inorder.
+// see [lifecycle.Line].
 func (s *Store) enqueue(ctx context.Context, r *request) error {
-	pass, err := inorder.Enter(ctx)
+	pass, err := lifecycle.EnterLine(ctx)
 	if err != nil {
 		return err
 	}

@@ -25,7 +25,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/api/httpapi/push"
 	"github.com/causeway-sync/causeway/internal/auth/audit"
 	"github.com/causeway-sync/causeway/internal/auth/tokenwatch"
-	"github.com/causeway-sync/causeway/internal/run/inorder"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/service/limits"
 	"github.com/causeway-sync/causeway/internal/session"
@@ -152,7 +151,7 @@ type webSocket struct {
 	window   int           // the same: what was agreed, if the client asked for less than all
 
 	incoming incoming
-	line     inorder.Line
+	line     lifecycle.Line
 	calls    sync.WaitGroup // writes under way
 	upgraded bool           // the handshake is over
 	handling bool           // a message is being handled

@@ -1,4 +1,4 @@
-package inorder_test
+package lifecycle_test
 
 import (
 	"context"
@@ -7,14 +7,14 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"github.com/causeway-sync/causeway/internal/run/inorder"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 )
 
 // TestOrder begins much work at once: it passes in the order in which it
 // joined, whatever the order in which it runs, and over those that never come.
 func TestOrder(t *testing.T) {
 	t.Parallel()
-	var line inorder.Line
+	var line lifecycle.Line
 	var all sync.WaitGroup
 	var mu sync.Mutex
 	var got []int
@@ -25,7 +25,7 @@ func TestOrder(t *testing.T) {
 			if i%7 == 3 {
 				return // refused before it came to the place
 			}
-			pass, err := inorder.Enter(context.WithValue(place, t, 1))
+			pass, err := lifecycle.EnterLine(context.WithValue(place, t, 1))
 			if err != nil {
 				t.Error(err)
 			}
@@ -53,13 +53,13 @@ func TestOrder(t *testing.T) {
 func TestLeavingDoesNotOvertake(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		var line inorder.Line
+		var line lifecycle.Line
 		first, refused, third := line.Join(t.Context()), line.Join(t.Context()), line.Join(t.Context())
 		refused.Leave()
 		refused.Leave()
 		passed := make(chan func(), 1)
 		go func() {
-			pass, err := inorder.Enter(third)
+			pass, err := lifecycle.EnterLine(third)
 			if err != nil {
 				t.Error(err)
 			}
@@ -69,13 +69,13 @@ func TestLeavingDoesNotOvertake(t *testing.T) {
 		if len(passed) > 0 {
 			t.Error("the third passed before the first")
 		}
-		pass, err := inorder.Enter(first)
+		pass, err := lifecycle.EnterLine(first)
 		if err != nil {
 			t.Error(err)
 		}
 		pass()
 		(<-passed)()
-		if _, err := inorder.Enter(line.Join(t.Context())); err != nil {
+		if _, err := lifecycle.EnterLine(line.Join(t.Context())); err != nil {
 			t.Error(err)
 		}
 	})
@@ -84,21 +84,21 @@ func TestLeavingDoesNotOvertake(t *testing.T) {
 // TestEnterWithout: no place, no waiting; a context that ends, no waiting either.
 func TestEnterWithout(t *testing.T) {
 	t.Parallel()
-	if _, err := inorder.Enter(t.Context()); err != nil {
+	if _, err := lifecycle.EnterLine(t.Context()); err != nil {
 		t.Error(err)
 	}
-	var line inorder.Line
+	var line lifecycle.Line
 	first := line.Join(t.Context())
 	gone := errors.New("gone")
 	ctx, end := context.WithCancelCause(t.Context())
 	end(gone)
 	second, third := line.Join(ctx), line.Join(t.Context())
-	if _, err := inorder.Enter(second); !errors.Is(err, gone) {
+	if _, err := lifecycle.EnterLine(second); !errors.Is(err, gone) {
 		t.Errorf("Enter = %v, want %v", err, gone)
 	}
 	second.Leave()
 	first.Leave()
-	if _, err := inorder.Enter(third); err != nil { // would wait for ever if the second was waited for
+	if _, err := lifecycle.EnterLine(third); err != nil { // would wait for ever if the second was waited for
 		t.Error(err)
 	}
 }

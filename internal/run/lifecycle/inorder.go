@@ -1,17 +1,18 @@
-// Package inorder keeps the order of work that is begun one after the other
-// and carried out side by side, at the one place where the order counts: the
-// writes of one client, which are checked at once and must enter the queue of
-// the store in the order in which they came.
-//
-// Whoever begins the work joins a [Line] and hands the context on; the place
-// where the order counts calls [Enter]; whoever began the work calls
-// [Place.Leave] when it has ended, whether it came to that place or not.
-package inorder
+package lifecycle
 
 import (
 	"context"
 	"sync"
 )
+
+// This file keeps the order of work that is begun one after the other
+// and carried out side by side, at the one place where the order counts: the
+// writes of one client, which are checked at once and must enter the queue of
+// the store in the order in which they came.
+//
+// Whoever begins the work joins a [Line] and hands the context on; the place
+// where the order counts calls [EnterLine]; whoever began the work calls
+// [Place.Leave] when it has ended, whether it came to that place or not.
 
 // Line is a queue of work. The zero value is empty.
 //
@@ -81,11 +82,11 @@ func (p *Place) Leave() {
 	}
 }
 
-// Enter waits until everybody before has passed or left, and returns what lets
+// EnterLine waits until everybody before has passed or left, and returns what lets
 // the next one pass. It does nothing for a context without a place, and for
 // one that has passed. It returns the cause if ctx ends first; the place is
 // still to be left then.
-func Enter(ctx context.Context) (pass func(), err error) {
+func EnterLine(ctx context.Context) (pass func(), err error) {
 	p, ok := ctx.Value(placeKey{}).(*Place)
 	if !ok {
 		return func() {}, nil
