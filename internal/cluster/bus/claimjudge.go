@@ -1,6 +1,4 @@
-// Package claims receives the claims of tool calls at a core node, and sends the answers. It is the host of
-// [arbiter.Arbiter], which decides them.
-package claims
+package bus
 
 import (
 	"context"
@@ -9,37 +7,39 @@ import (
 	"sync"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/cluster/bus"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/arbiter"
 	"github.com/causeway-sync/causeway/protocol"
 )
+
+// This file receives the claims of tool calls at a core node, and sends the answers. It is the host of
+// [arbiter.Arbiter], which decides them.
 
 const (
 	claimWorkers  = 4
 	claimsWaiting = 256 // more are not answered: the asker goes on without the core
 )
 
-// Node is the core node in whose name claims are answered.
-type Node interface {
+// ClaimNode is the core node in whose name claims are answered.
+type ClaimNode interface {
 	Name() string
 	View(func(session.Reader) error) error
 	Wall() time.Time
 	MessageDropped()
 }
 
-// Bus carries questions and answers, and has the slots of the claim stream; see [bus.Bus].
-type Bus interface {
+// ClaimBus carries questions and answers, and has the slots of the claim stream; see [Bus].
+type ClaimBus interface {
 	Subscribe(subject string, handle func(subject, reply string, data []byte)) (cancel func(), err error)
 	Publish(subject string, data []byte) error
 	Slot(ctx context.Context, subject string) (held []byte, seq uint64, err error)
 	TakeSlot(ctx context.Context, subject string, data []byte, expect uint64) (bool, error)
 }
 
-// Judge answers nodes that ask for tool calls.
-type Judge struct {
-	Node  Node
-	Bus   Bus
+// ClaimJudge answers nodes that ask for tool calls.
+type ClaimJudge struct {
+	Node  ClaimNode
+	Bus   ClaimBus
 	Ready func() bool // the store is up to date with the streams
 	// Barred is [arbiter.Host.Barred]. It is nil in a cluster without certificates.
 	Barred func(edge, space string) bool
@@ -54,7 +54,7 @@ type claimRequest struct {
 }
 
 // Run answers until ctx ends.
-func (j *Judge) Run(ctx context.Context) error {
+func (j *ClaimJudge) Run(ctx context.Context) error {
 	work := make(chan claimRequest, claimsWaiting) // closed by nobody
 	stop, err := j.Bus.Subscribe(protocol.ClaimSubjects, func(_, reply string, data []byte) {
 		select {
@@ -84,7 +84,7 @@ func (j *Judge) Run(ctx context.Context) error {
 	return ctx.Err()
 }
 
-func (j *Judge) answer(ctx context.Context, r claimRequest) {
+func (j *ClaimJudge) answer(ctx context.Context, r claimRequest) {
 	m, err := protocol.DecodeMessage(r.data)
 	ask, ok := m.(protocol.ClaimAsk)
 	if err != nil || !ok || r.reply == "" {
@@ -110,8 +110,8 @@ func (j *Judge) answer(ctx context.Context, r claimRequest) {
 }
 
 // Decide decides a claim by this region's store and slots. It returns nil if this node cannot decide.
-func (j *Judge) Decide(ctx context.Context, ask protocol.ClaimAsk) (told *protocol.ClaimTold) {
-	ctx, cancel := context.WithTimeout(ctx, bus.APITimeout)
+func (j *ClaimJudge) Decide(ctx context.Context, ask protocol.ClaimAsk) (told *protocol.ClaimTold) {
+	ctx, cancel := context.WithTimeout(ctx, APITimeout)
 	defer cancel()
 	arbiter.Arbiter{Host: host{j, ctx}, Node: j.Node.Name()}.Decide(ask, func(decided *protocol.ClaimTold, err error) {
 		if told = decided; err != nil && ctx.Err() == nil {
@@ -123,7 +123,7 @@ func (j *Judge) Decide(ctx context.Context, ask protocol.ClaimAsk) (told *protoc
 
 // host implements [arbiter.Host] for one claim, which is decided when [arbiter.Arbiter.Decide] returns.
 type host struct {
-	j   *Judge
+	j   *ClaimJudge
 	ctx context.Context
 }
 
