@@ -1,4 +1,4 @@
-package wsbridge
+package bus
 
 import (
 	"context"
@@ -16,7 +16,6 @@ import (
 	"golang.org/x/net/netutil"
 
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
-	"github.com/causeway-sync/causeway/internal/cluster/bus"
 )
 
 const upgrade = "GET / HTTP/1.1\r\nHost: core\r\nUpgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Version: 13\r\n" +
@@ -75,9 +74,9 @@ func startPlainBus(t *testing.T) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	cfg := bus.DefaultConfig()
+	cfg := DefaultConfig()
 	cfg.Name, cfg.Dir, cfg.Credentials = "core-1", t.TempDir(), own
-	b, err := bus.New(cfg)
+	b, err := New(cfg)
 	if err == nil {
 		err = b.Start(t.Context(), openGate{})
 	}
@@ -94,13 +93,13 @@ func startPlainBus(t *testing.T) string {
 
 type openGate struct{}
 
-func (openGate) Admit(bus.Client) *bus.Permissions { return &bus.Permissions{} }
+func (openGate) Admit(Client) *Permissions { return &Permissions{} }
 
 // TestWebSocketRefusesBadInput: the listener ends each of these connections. It lets nobody in
 // without TLS, although the NATS port of a cluster that moves to certificates does.
 func TestWebSocketRefusesBadInput(t *testing.T) {
 	t.Parallel()
-	addr := listen(t, bridge{nats: startPlainBus(t), patience: bus.TLSTimeout, stall: socketStall, log: slog.New(slog.DiscardHandler)}, 16)
+	addr := listen(t, bridge{nats: startPlainBus(t), patience: TLSTimeout, stall: socketStall, log: slog.New(slog.DiscardHandler)}, 16)
 	for _, c := range []struct{ what, request, frames, status string }{
 		{"NATS without TLS", upgrade, clientFrame("CONNECT {\"name\":\"till-7\"}\r\nPING\r\n"), "101"},
 		{"a frame that is too large", upgrade, "\x82\xff\x00\x00\x00\x00\x10\x00\x00\x00\x00\x00\x00\x00", "101"},

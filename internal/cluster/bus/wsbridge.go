@@ -1,8 +1,4 @@
-// Package wsbridge takes edges that come by WebSocket, and passes their bytes to the core node's own NATS port.
-//
-// It decides nothing about who they are: the bytes are TLS with the cluster's certificates, and the gate judges and bounds them
-// like any other connection. The bridge must use a socket for that, because the bus trusts connections from within the process.
-package wsbridge
+package bus
 
 import (
 	"context"
@@ -16,12 +12,16 @@ import (
 
 	"github.com/nats-io/nats-server/v2/server"
 
-	"github.com/causeway-sync/causeway/internal/cluster/bus"
 	"github.com/causeway-sync/causeway/internal/cluster/link"
 	"github.com/causeway-sync/causeway/internal/run/process"
 )
 
-// bridge has the settings of [Serve].
+// This file takes edges that come by WebSocket, and passes their bytes to the core node's own NATS port.
+//
+// It decides nothing about who they are: the bytes are TLS with the cluster's certificates, and the gate judges and bounds them
+// like any other connection. The bridge must use a socket for that, because the bus trusts connections from within the process.
+
+// bridge has the settings of [ServeWebSockets].
 type bridge struct {
 	nats     string        // HOST:PORT
 	patience time.Duration // for each step before the NATS server takes over
@@ -38,15 +38,15 @@ const (
 	tlsHandshakeRecord = 0x16
 )
 
-// MaxConns is how many connections a listener for [Serve] may have open, if the node has so many file descriptors for clients.
+// MaxWebSockets is how many connections a listener for [ServeWebSockets] may have open, if the node has so many file descriptors for clients.
 // Further ones are to wait in the listener's queue.
-func MaxConns(descriptors uint64) int {
+func MaxWebSockets(descriptors uint64) int {
 	return min(int(descriptors/socketShare), server.DEFAULT_MAX_CONNECTIONS)
 }
 
-// Serve takes edges at l, and passes their bytes to the NATS port at natsAddr, until ctx ends.
-func Serve(ctx context.Context, l net.Listener, natsAddr string, log *slog.Logger) error {
-	return bridge{nats: natsAddr, patience: bus.TLSTimeout, stall: socketStall, log: log}.serve(ctx, l)
+// ServeWebSockets takes edges at l, and passes their bytes to the NATS port at natsAddr, until ctx ends.
+func ServeWebSockets(ctx context.Context, l net.Listener, natsAddr string, log *slog.Logger) error {
+	return bridge{nats: natsAddr, patience: TLSTimeout, stall: socketStall, log: log}.serve(ctx, l)
 }
 
 func (b bridge) serve(ctx context.Context, l net.Listener) error {
