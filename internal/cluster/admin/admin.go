@@ -22,7 +22,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/audit"
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
-	"github.com/causeway-sync/causeway/internal/cluster/corestate"
+	"github.com/causeway-sync/causeway/internal/cluster/bus"
 	"github.com/causeway-sync/causeway/internal/cluster/gate"
 	"github.com/causeway-sync/causeway/internal/cluster/ledger"
 	"github.com/causeway-sync/causeway/internal/cluster/link"
@@ -35,7 +35,7 @@ import (
 
 // Bus carries questions and answers; see [bus.Bus].
 type Bus interface {
-	corestate.Bus
+	bus.StateBus
 	Conn() *nats.Conn
 	ClientURL() string
 }
@@ -98,7 +98,7 @@ func (s *Service) Run(ctx context.Context) error {
 		}
 		defer stop()
 	}
-	stop, err := corestate.Serve(s.cfg.Bus, s.cfg.Log, corestate.Members, s.members)
+	stop, err := bus.ServeState(s.cfg.Bus, s.cfg.Log, bus.Members, s.members)
 	if err != nil {
 		return err
 	}

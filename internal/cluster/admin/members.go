@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/auth/trust"
-	"github.com/causeway-sync/causeway/internal/cluster/corestate"
+	"github.com/causeway-sync/causeway/internal/cluster/bus"
 )
 
 const (
@@ -15,9 +15,9 @@ const (
 	askAgain   = 50 * time.Millisecond // while a core node lacks a record
 )
 
-// members returns this node's answer for [corestate.Members].
-func (s *Service) members(q corestate.Question) (corestate.State, error) {
-	state := corestate.State{Node: s.name, Connected: s.cfg.Connected(), Seen: s.cfg.Seen.All()}
+// members returns this node's answer for [bus.Members].
+func (s *Service) members(q bus.StateQuestion) (bus.CoreState, error) {
+	state := bus.CoreState{Node: s.name, Connected: s.cfg.Connected(), Seen: s.cfg.Seen.All()}
 	maps.DeleteFunc(state.Seen, func(name string, _ int64) bool { _, here := state.Connected[name]; return here })
 	s.cfg.Ledger.Read(func(b *trust.Ledger) {
 		state.HasRecords = !slices.ContainsFunc(q.Records, func(name string) bool { return !b.Has(name) })
@@ -26,8 +26,8 @@ func (s *Service) members(q corestate.Question) (corestate.State, error) {
 }
 
 // askMembers asks all core nodes, this one included, which nodes are connected to them.
-func (s *Service) askMembers(ctx context.Context) ([]corestate.State, error) {
-	states, err := corestate.Ask(ctx, s.cfg.Bus.Conn(), corestate.Question{Section: corestate.Members}, corestate.All(s.cfg.Cores, answerWait))
+func (s *Service) askMembers(ctx context.Context) ([]bus.CoreState, error) {
+	states, err := bus.AskStates(ctx, s.cfg.Bus.Conn(), bus.StateQuestion{Section: bus.Members}, bus.WaitForAll(s.cfg.Cores, answerWait))
 	s.noteSeen(states...)
 	return states, err
 }
@@ -35,7 +35,7 @@ func (s *Service) askMembers(ctx context.Context) ([]corestate.State, error) {
 // known waits a moment for the core nodes to get some records, and returns how many nodes have them.
 func (s *Service) known(ctx context.Context, records []string) (trust.Known, error) {
 	known := trust.Known{Of: s.cfg.Cores}
-	allKnow := func(states []corestate.State) bool {
+	allKnow := func(states []bus.CoreState) bool {
 		known.By = 0
 		for _, state := range states {
 			if state.HasRecords {
@@ -44,14 +44,14 @@ func (s *Service) known(ctx context.Context, records []string) (trust.Known, err
 		}
 		return known.By >= known.Of
 	}
-	states, err := corestate.Ask(ctx, s.cfg.Bus.Conn(), corestate.Question{Section: corestate.Members, Records: records},
-		corestate.Wait{Until: allKnow, Timeout: answerWait, Repeat: askAgain})
+	states, err := bus.AskStates(ctx, s.cfg.Bus.Conn(), bus.StateQuestion{Section: bus.Members, Records: records},
+		bus.StateWait{Until: allKnow, Timeout: answerWait, Repeat: askAgain})
 	s.noteSeen(states...)
 	return known, err
 }
 
 // noteSeen records which nodes the core nodes have seen.
-func (s *Service) noteSeen(states ...corestate.State) {
+func (s *Service) noteSeen(states ...bus.CoreState) {
 	now := time.Now()
 	for _, state := range states {
 		s.cfg.Seen.Learn(state.Seen, now)

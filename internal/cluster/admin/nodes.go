@@ -9,7 +9,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/auth/audit"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
-	"github.com/causeway-sync/causeway/internal/cluster/corestate"
+	"github.com/causeway-sync/causeway/internal/cluster/bus"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/protocol/peers"
@@ -46,7 +46,7 @@ func (s *Service) WatchNodes(ctx context.Context) error {
 			continue
 		case <-tick:
 		}
-		s.noteSeen(corestate.State{Node: s.name, Connected: s.cfg.Connected()})
+		s.noteSeen(bus.CoreState{Node: s.name, Connected: s.cfg.Connected()})
 		if looks++; looks%tellsSeen == 0 {
 			if _, err := s.askMembers(ctx); err != nil && ctx.Err() == nil {
 				s.cfg.Log.Debug("not heard whom other core nodes saw", slog.Any("error", err))

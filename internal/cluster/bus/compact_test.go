@@ -16,7 +16,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/cluster/corestate"
 	"github.com/causeway-sync/causeway/internal/store/keyring"
 	"github.com/causeway-sync/causeway/internal/testing/seedtest"
 	"github.com/causeway-sync/causeway/internal/testing/streamtest"
@@ -161,22 +160,22 @@ func TestCompactKeepsWhatTheStoreLacks(t *testing.T) {
 
 func TestMayDrop(t *testing.T) {
 	t.Parallel()
-	has, filling := corestate.State{Position: Position{Seq: 7}, Complete: true}, corestate.State{Position: Position{Seq: 7}}
-	slow := corestate.State{Position: Position{Seq: 6}, Complete: true}
+	has, filling := CoreState{Position: Position{Seq: 7}, Complete: true}, CoreState{Position: Position{Seq: 7}}
+	slow := CoreState{Position: Position{Seq: 6}, Complete: true}
 	for _, c := range []struct {
-		stores []corestate.State
+		stores []CoreState
 		waited time.Duration
 		want   bool
 	}{
-		{[]corestate.State{has, has, filling}, 0, true},
-		{[]corestate.State{has, has}, 0, false},
-		{[]corestate.State{has, has}, silentPatience, true},
-		{[]corestate.State{has, has, slow}, silentPatience, false},
-		{[]corestate.State{has, has, slow}, slowPatience, true},
-		{[]corestate.State{has, slow, slow}, time.Hour, false},
-		{[]corestate.State{has, filling}, time.Hour, false},
-		{[]corestate.State{has, filling, filling}, time.Hour, false},
-		{[]corestate.State{has}, time.Hour, false},
+		{[]CoreState{has, has, filling}, 0, true},
+		{[]CoreState{has, has}, 0, false},
+		{[]CoreState{has, has}, silentPatience, true},
+		{[]CoreState{has, has, slow}, silentPatience, false},
+		{[]CoreState{has, has, slow}, slowPatience, true},
+		{[]CoreState{has, slow, slow}, time.Hour, false},
+		{[]CoreState{has, filling}, time.Hour, false},
+		{[]CoreState{has, filling, filling}, time.Hour, false},
+		{[]CoreState{has}, time.Hour, false},
 	} {
 		if err := mayDrop(c.stores, 3, 7, c.waited); (err == nil) != c.want {
 			t.Errorf("%+v after %v: %v, want permission: %t", c.stores, c.waited, err, c.want)

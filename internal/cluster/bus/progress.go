@@ -5,8 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"time"
-
-	"github.com/causeway-sync/causeway/internal/cluster/corestate"
 )
 
 // How long a compaction waits for the stores beyond a majority. A store that is left behind has to be refilled.
@@ -15,14 +13,14 @@ const (
 	slowPatience   = 15 * time.Second
 )
 
-// AnswerProgress answers the questions for [corestate.Progress] until the bus closes.
+// AnswerProgress answers the questions for [Progress] until the bus closes.
 func (b *Bus) AnswerProgress(progress func(partition int) (at Position, complete bool)) error {
-	_, err := corestate.Serve(b, b.log, corestate.Progress, func(q corestate.Question) (corestate.State, error) {
+	_, err := ServeState(b, b.log, Progress, func(q StateQuestion) (CoreState, error) {
 		if q.Partition < 0 || q.Partition >= b.cfg.Partitions {
-			return corestate.State{}, fmt.Errorf("unknown partition %d", q.Partition)
+			return CoreState{}, fmt.Errorf("unknown partition %d", q.Partition)
 		}
 		at, complete := progress(q.Partition)
-		return corestate.State{Node: b.cfg.Name, Position: at, Complete: complete}, nil
+		return CoreState{Node: b.cfg.Name, Position: at, Complete: complete}, nil
 	})
 	return err
 }
@@ -31,20 +29,20 @@ func (b *Bus) AnswerProgress(progress func(partition int) (at Position, complete
 func (b *Bus) awaitStores(ctx context.Context, partition int, through uint64) error {
 	var obstacle error
 	began := time.Now()
-	decided := func(stores []corestate.State) bool {
+	decided := func(stores []CoreState) bool {
 		if obstacle = mayDrop(stores, b.cfg.Replicas, through, time.Since(began)); obstacle == nil {
 			obstacle = b.checkPositions(ctx, partition, stores, through)
 		}
 		return obstacle == nil || Unavailable(obstacle)
 	}
-	_, err := corestate.Ask(ctx, b.nc, corestate.Question{Section: corestate.Progress, Partition: partition},
-		corestate.Wait{Until: decided, Timeout: compactPatience, Repeat: compactLook})
+	_, err := AskStates(ctx, b.nc, StateQuestion{Section: Progress, Partition: partition},
+		StateWait{Until: decided, Timeout: compactPatience, Repeat: compactLook})
 	return errors.Join(obstacle, err)
 }
 
 // checkPositions checks the stores that have read up to a number. A number means nothing if the stream was made again, or
 // lost its end.
-func (b *Bus) checkPositions(ctx context.Context, partition int, stores []corestate.State, through uint64) error {
+func (b *Bus) checkPositions(ctx context.Context, partition int, stores []CoreState, through uint64) error {
 	for _, s := range stores {
 		if s.Position.Seq < through {
 			continue
@@ -58,7 +56,7 @@ func (b *Bus) checkPositions(ctx context.Context, partition int, stores []corest
 
 // mayDrop returns nil if a stream may drop its messages up to a number: a majority of the stores has them, and
 // the others have read them or have had their time.
-func mayDrop(stores []corestate.State, nodes int, through uint64, waited time.Duration) error {
+func mayDrop(stores []CoreState, nodes int, through uint64, waited time.Duration) error {
 	read, have, patience := 0, 0, silentPatience
 	for _, p := range stores {
 		if p.Position.Seq < through {

@@ -1,4 +1,4 @@
-package corestate
+package bus
 
 import (
 	"context"
@@ -13,24 +13,24 @@ import (
 	"github.com/causeway-sync/causeway/internal/cluster/replies"
 )
 
-// backlog is how many answers may wait while [Wait.Until] runs.
+// backlog is how many answers may wait while [StateWait.Until] runs.
 const backlog = 512
 
-// Wait says how long [Ask] collects answers.
-type Wait struct {
-	Until   func([]State) bool // reports whether the answers so far are enough
-	Timeout time.Duration      // a node that is down never answers
-	Repeat  time.Duration      // the question is sent again at this interval; zero: never
+// StateWait says how long [AskStates] collects answers.
+type StateWait struct {
+	Until   func([]CoreState) bool // reports whether the answers so far are enough
+	Timeout time.Duration          // a node that is down never answers
+	Repeat  time.Duration          // the question is sent again at this interval; zero: never
 }
 
-// All waits for the answers of a number of nodes.
-func All(nodes int, timeout time.Duration) Wait {
-	return Wait{Until: func(states []State) bool { return len(states) >= nodes }, Timeout: timeout}
+// WaitForAll waits for the answers of a number of nodes.
+func WaitForAll(nodes int, timeout time.Duration) StateWait {
+	return StateWait{Until: func(states []CoreState) bool { return len(states) >= nodes }, Timeout: timeout}
 }
 
-// Ask sends a question to all core nodes, and returns the latest answer of each node. The timeout is not an error: the caller
+// AskStates sends a question to all core nodes, and returns the latest answer of each node. The timeout is not an error: the caller
 // decides whether the answers are enough.
-func Ask(ctx context.Context, nc *nats.Conn, q Question, wait Wait) (states []State, err error) {
+func AskStates(ctx context.Context, nc *nats.Conn, q StateQuestion, wait StateWait) (states []CoreState, err error) {
 	inbox, answers := nc.NewInbox(), make(chan *nats.Msg, backlog) // closed by nobody
 	sub, err := nc.ChanSubscribe(inbox+".*", answers)
 	if err != nil {
@@ -57,7 +57,7 @@ func Ask(ctx context.Context, nc *nats.Conn, q Question, wait Wait) (states []St
 	return states, err
 }
 
-func (q Question) send(nc *nats.Conn, inbox string) error {
+func (q StateQuestion) send(nc *nats.Conn, inbox string) error {
 	data, err := json.Marshal(q)
 	if err == nil {
 		err = nc.PublishRequest(q.Section.subject(), inbox+replies.Suffix, data)
@@ -69,8 +69,8 @@ func (q Question) send(nc *nats.Conn, inbox string) error {
 }
 
 // collect takes a message. If that ends an answer, the answer replaces any earlier one of the same node in states.
-func (q Question) collect(states []State, parts *replies.Joiner, m *nats.Msg) ([]State, error) {
-	var s State
+func (q StateQuestion) collect(states []CoreState, parts *replies.Joiner, m *nats.Msg) ([]CoreState, error) {
+	var s CoreState
 	data, whole, err := parts.Add(m)
 	switch {
 	case err != nil:
@@ -82,5 +82,5 @@ func (q Question) collect(states []State, parts *replies.Joiner, m *nats.Msg) ([
 	if err != nil {
 		return states, fmt.Errorf("answer of a core node: %w", err)
 	}
-	return append(slices.DeleteFunc(states, func(old State) bool { return old.Node == s.Node }), s), nil
+	return append(slices.DeleteFunc(states, func(old CoreState) bool { return old.Node == s.Node }), s), nil
 }

@@ -1,4 +1,4 @@
-package corestate
+package bus
 
 import (
 	"context"
@@ -18,7 +18,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/cluster/replies"
 )
 
-const patience = 30 * time.Second
+const statePatience = 30 * time.Second
 
 func must(t *testing.T, err error) {
 	t.Helper()
@@ -33,12 +33,12 @@ type testBus struct {
 	t *testing.T
 }
 
-func newBus(t *testing.T) testBus {
+func newStateBus(t *testing.T) testBus {
 	srv, err := natsserver.NewServer(&natsserver.Options{DontListen: true, NoSigs: true})
 	must(t, err)
 	srv.Start()
 	t.Cleanup(srv.Shutdown)
-	nc, err := nats.Connect("", nats.InProcessServer(srv), nats.Timeout(patience))
+	nc, err := nats.Connect("", nats.InProcessServer(srv), nats.Timeout(statePatience))
 	must(t, err)
 	t.Cleanup(nc.Close)
 	return testBus{nc, t}
@@ -53,8 +53,8 @@ func (b testBus) Publish(subject string, data []byte) error {
 	return replies.Send(b.Conn, subject, data)
 }
 
-func (b testBus) serve(section Section, source Source) {
-	cancel, err := Serve(b, slog.New(slog.DiscardHandler), section, source)
+func (b testBus) serve(section StateSection, source StateSource) {
+	cancel, err := ServeState(b, slog.New(slog.DiscardHandler), section, source)
 	must(b.t, err)
 	b.t.Cleanup(cancel)
 }
@@ -73,18 +73,18 @@ func (b testBus) serveBytes(subject, question, answer string) (cancel func()) {
 // The answers of two nodes come in parts at the same time.
 func TestListsLargerThanAMessage(t *testing.T) {
 	t.Parallel()
-	b := newBus(t)
-	var want []State
+	b := newStateBus(t)
+	var want []CoreState
 	for _, core := range []string{"core-1", "core-2"} {
-		state := State{Node: core, Connected: map[string]bool{}}
+		state := CoreState{Node: core, Connected: map[string]bool{}}
 		for i := range 20000 {
 			state.Connected[fmt.Sprintf("%s-%060d", core, i)] = true
 		}
 		want = append(want, state)
-		b.serve(Members, func(Question) (State, error) { return state, nil })
+		b.serve(Members, func(StateQuestion) (CoreState, error) { return state, nil })
 	}
-	got, err := Ask(t.Context(), b.Conn, Question{Section: Members}, All(2, patience))
-	slices.SortFunc(got, func(a, b State) int { return strings.Compare(a.Node, b.Node) })
+	got, err := AskStates(t.Context(), b.Conn, StateQuestion{Section: Members}, WaitForAll(2, statePatience))
+	slices.SortFunc(got, func(a, b CoreState) int { return strings.Compare(a.Node, b.Node) })
 	if err != nil || !reflect.DeepEqual(got, want) {
 		t.Errorf("Ask = %d answers, %v; want both, with all their nodes", len(got), err)
 	}
@@ -92,11 +92,11 @@ func TestListsLargerThanAMessage(t *testing.T) {
 
 func TestRepeatKeepsTheLatestAnswer(t *testing.T) {
 	t.Parallel()
-	b := newBus(t)
+	b := newStateBus(t)
 	var asked atomic.Int32
-	b.serve(Progress, func(Question) (State, error) { return State{Node: "a", Complete: asked.Add(1) >= 3}, nil })
-	complete := func(states []State) bool { return len(states) == 1 && states[0].Complete }
-	got, err := Ask(t.Context(), b.Conn, Question{Section: Progress}, Wait{Until: complete, Timeout: patience, Repeat: time.Millisecond})
+	b.serve(Progress, func(StateQuestion) (CoreState, error) { return CoreState{Node: "a", Complete: asked.Add(1) >= 3}, nil })
+	complete := func(states []CoreState) bool { return len(states) == 1 && states[0].Complete }
+	got, err := AskStates(t.Context(), b.Conn, StateQuestion{Section: Progress}, StateWait{Until: complete, Timeout: statePatience, Repeat: time.Millisecond})
 	if err != nil || !complete(got) {
 		t.Errorf("Ask = %+v, %v; want one complete state", got, err)
 	}
@@ -104,17 +104,17 @@ func TestRepeatKeepsTheLatestAnswer(t *testing.T) {
 
 func TestAskEnds(t *testing.T) {
 	t.Parallel()
-	b, q := newBus(t), Question{Section: Size}
-	if got, err := Ask(t.Context(), b.Conn, q, All(1, 10*time.Millisecond)); err != nil || len(got) > 0 {
+	b, q := newStateBus(t), StateQuestion{Section: Size}
+	if got, err := AskStates(t.Context(), b.Conn, q, WaitForAll(1, 10*time.Millisecond)); err != nil || len(got) > 0 {
 		t.Errorf("without a node: %+v, %v; want no answer and no error", got, err)
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	if _, err := Ask(ctx, b.Conn, q, All(1, patience)); !errors.Is(err, context.Canceled) {
+	if _, err := AskStates(ctx, b.Conn, q, WaitForAll(1, statePatience)); !errors.Is(err, context.Canceled) {
 		t.Errorf("with a context that has ended: %v", err)
 	}
 	b.serveBytes("cw.cores.state.size", "{}", "no JSON")
-	if _, err := Ask(t.Context(), b.Conn, q, All(1, patience)); err == nil {
+	if _, err := AskStates(t.Context(), b.Conn, q, WaitForAll(1, statePatience)); err == nil {
 		t.Error("a malformed answer is no error")
 	}
 }

@@ -1,4 +1,4 @@
-package corestate
+package bus
 
 import (
 	"encoding/json"
@@ -9,26 +9,26 @@ import (
 	"github.com/nats-io/nats.go"
 )
 
-// Bus carries questions and answers; see package bus.
-type Bus interface {
+// StateBus carries questions and answers; see package bus.
+type StateBus interface {
 	Subscribe(subject string, handle func(subject, reply string, data []byte)) (cancel func(), err error)
 	Publish(subject string, data []byte) error
 }
 
-// Source returns one section of this node's state. After an error the question stays unanswered.
-type Source func(Question) (State, error)
+// StateSource returns one section of this node's state. After an error the question stays unanswered.
+type StateSource func(StateQuestion) (CoreState, error)
 
-// Serve answers the questions for a section until cancel is called.
-func Serve(b Bus, log *slog.Logger, section Section, source Source) (cancel func(), err error) {
+// ServeState answers the questions for a section until cancel is called.
+func ServeState(b StateBus, log *slog.Logger, section StateSection, source StateSource) (cancel func(), err error) {
 	return b.Subscribe(section.subject(), func(_, reply string, question []byte) {
-		if err := answer(b, Question{Section: section}, source, reply, question); err != nil {
+		if err := answerState(b, StateQuestion{Section: section}, source, reply, question); err != nil {
 			log.Debug("question of a core node not answered", slog.String("section", string(section)), slog.Any("error", err))
 		}
 	})
 }
 
-// answer decodes a question into q, and publishes what source says to it.
-func answer(b Bus, q Question, source Source, reply string, question []byte) error {
+// answerState decodes a question into q, and publishes what source says to it.
+func answerState(b StateBus, q StateQuestion, source StateSource, reply string, question []byte) error {
 	if !strings.HasPrefix(reply, nats.InboxPrefix) { // the answer would be published with this node's rights
 		return errors.New("the reply subject is no inbox")
 	}

@@ -1,4 +1,4 @@
-package corestate
+package bus
 
 import (
 	"testing"
@@ -9,7 +9,7 @@ import (
 func TestGoldenMessages(t *testing.T) {
 	t.Parallel()
 	golden.JSON(t, map[string]any{
-		"Question": Question{},
-		"State":    State{},
+		"Question": StateQuestion{},
+		"State":    CoreState{},
 	})
 }
