@@ -9,7 +9,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
-	"github.com/causeway-sync/causeway/internal/cluster/jscode"
+	"github.com/causeway-sync/causeway/internal/cluster/replies"
 	"github.com/causeway-sync/causeway/internal/sync/arbiter"
 	"github.com/causeway-sync/causeway/protocol"
 )
@@ -116,7 +116,7 @@ func (b *Bus) TakeSlot(ctx context.Context, subject string, data []byte, expect 
 		return true, nil
 	}
 	api, ok := errors.AsType[*jetstream.APIError](err)
-	if ok && jscode.WrongSequence(int(api.ErrorCode)) {
+	if ok && replies.IsWrongSequence(int(api.ErrorCode)) {
 		return false, nil
 	}
 	return false, fmt.Errorf("take slot %s: %w", subject, err)

@@ -10,7 +10,7 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/causeway-sync/causeway/internal/auth/trust"
-	"github.com/causeway-sync/causeway/internal/cluster/jscode"
+	"github.com/causeway-sync/causeway/internal/cluster/replies"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -32,7 +32,7 @@ const (
 )
 
 func (e *apiError) class(batch bool) error {
-	if jscode.WrongSequence(e.ErrCode) {
+	if replies.IsWrongSequence(e.ErrCode) {
 		return ErrWrongSequence
 	}
 	if batch { // if the cause is not the batch, the answer to a single frame names it
