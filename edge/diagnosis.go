@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/auth/trust"
-	"github.com/causeway-sync/causeway/internal/cluster/findings"
+	"github.com/causeway-sync/causeway/internal/cluster/reports"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/run/process"
 	"github.com/causeway-sync/causeway/internal/service"
@@ -72,7 +72,7 @@ func (l *coreLink) tellFindings(ctx context.Context, request uint64) error {
 	region := l.regionInUse()
 	st, err := l.node.Status(ctx)
 	st.Clock.History = nil
-	findings.Scrub(&st)
+	reports.ScrubStatus(&st)
 	f := service.Findings{Status: st, Log: l.recent.Lines(), SystemTime: time.Now().UTC()}
 	if st.Gossip != nil {
 		f.Members = st.Gossip.Members
@@ -82,11 +82,11 @@ func (l *coreLink) tellFindings(ctx context.Context, request uint64) error {
 	}
 	answer := protocol.NodeReport{Node: l.cfg.Node, Examine: request, Spaces: l.offlineSpaces(&st)}
 	if l.confined(&st) {
-		findings.Confine(&f, l.reaches)
+		reports.ConfineFindings(&f, l.reaches)
 	} else if err != nil {
 		f.Omitted[0] += ": " + process.ScrubText(err.Error())
 	}
-	if answer.Findings, err = findings.Encode(f); err != nil {
+	if answer.Findings, err = reports.EncodeFindings(f); err != nil {
 		return err
 	}
 	return l.tellDiagnosis(region, answer)

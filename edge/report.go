@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/cluster/findings"
+	"github.com/causeway-sync/causeway/internal/cluster/reports"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/sync/freeing"
@@ -57,9 +57,9 @@ func (l *coreLink) currentReport(ctx context.Context) (protocol.NodeReport, erro
 	if err != nil {
 		return protocol.NodeReport{}, err
 	}
-	findings.Scrub(&st)
+	reports.ScrubStatus(&st)
 	if l.confined(&st) {
-		findings.ConfineModes(st.Degraded)
+		reports.ConfineModes(st.Degraded)
 	}
 	report := reportOf(&st, l.cfg.Site)
 	report.Spaces, report.Behind = l.offlineSpaces(&st), l.node.Behind("")

@@ -13,7 +13,7 @@ import (
 
 	"github.com/causeway-sync/causeway/core"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
-	"github.com/causeway-sync/causeway/internal/cluster/findings"
+	"github.com/causeway-sync/causeway/internal/cluster/reports"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/fleetview"
 	"github.com/causeway-sync/causeway/internal/testing/browsertest"
@@ -130,7 +130,7 @@ func (c *fedChain) answerExamination(m *nats.Msg) {
 	if request.Examine == 0 { // it asks for a report, and has one
 		return
 	}
-	found, err := findings.Encode(service.Findings{SystemTime: time.Now(), Log: []string{"the line is thin"},
+	found, err := reports.EncodeFindings(service.Findings{SystemTime: time.Now(), Log: []string{"the line is thin"},
 		Status: service.Status{Node: slowShop, Version: "0.7.0", Started: time.Now()}})
 	if err != nil {
 		c.t.Error(err)

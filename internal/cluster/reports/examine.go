@@ -7,7 +7,6 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/cluster/findings"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/fleetview"
 	"github.com/causeway-sync/causeway/internal/sync/health"
@@ -85,7 +84,7 @@ func (r *Reports) askForFindings(ctx context.Context, name string) (*service.Fin
 	case <-time.After(examineWait):
 		return nil, fmt.Errorf("no answer within %v: the link has just failed or is busy", examineWait)
 	case packed := <-answer:
-		return findings.Decode(packed)
+		return DecodeFindings(packed)
 	}
 }
 

@@ -1,5 +1,4 @@
-// Package findings prepares an edge's status and log for the way to the core, and reads them there.
-package findings
+package reports
 
 import (
 	"bytes"
@@ -15,13 +14,15 @@ import (
 	"github.com/causeway-sync/causeway/internal/sync/health"
 )
 
+// This file prepares an edge's status and log for the way to the core, and reads them there.
+
 const (
 	maxPackedBytes = 64 << 10 // on the link
 	maxJSONBytes   = 1 << 20
 )
 
-// Scrub applies [process.ScrubText] to the texts of a status that repeat errors.
-func Scrub(st *service.Status) {
+// ScrubStatus applies [process.ScrubText] to the texts of a status that repeat errors.
+func ScrubStatus(st *service.Status) {
 	for i := range st.Degraded {
 		st.Degraded[i].Detail = process.ScrubText(st.Degraded[i].Detail)
 	}
@@ -45,8 +46,8 @@ func ConfineModes(modes []service.Degradation) {
 	}
 }
 
-// Confine removes what may name a space that the asking region does not serve.
-func Confine(f *service.Findings, serves func(space string) bool) {
+// ConfineFindings removes what may name a space that the asking region does not serve.
+func ConfineFindings(f *service.Findings, serves func(space string) bool) {
 	st := &f.Status
 	ConfineModes(st.Degraded)
 	var elsewhere service.SpaceStatus // so that the backlog still adds up
@@ -84,8 +85,8 @@ func add(sum, s *service.SpaceStatus) {
 		Backlog: sum.Backlog + s.Backlog, Carried: sum.Carried + s.Carried, Waiting: sum.Waiting + s.Waiting}
 }
 
-// Encode returns at most 64 KiB. It shortens the longest lists until the findings fit, and says so in them.
-func Encode(f service.Findings) ([]byte, error) {
+// EncodeFindings returns at most 64 KiB. It shortens the longest lists until the findings fit, and says so in them.
+func EncodeFindings(f service.Findings) ([]byte, error) {
 	omitted := append(slices.Clone(f.Omitted), "parts of long lists, because the answer was too large")
 	st := &f.Status
 	for most := max(len(f.Log), len(f.Members), len(st.Spaces), len(st.Incomplete.List)); ; {
@@ -117,8 +118,8 @@ func Encode(f service.Findings) ([]byte, error) {
 	}
 }
 
-// Decode reads what [Encode] wrote. It unpacks at most 1 MiB.
-func Decode(packed []byte) (*service.Findings, error) {
+// DecodeFindings reads what [EncodeFindings] wrote. It unpacks at most 1 MiB.
+func DecodeFindings(packed []byte) (*service.Findings, error) {
 	var f service.Findings
 	r, err := gzip.NewReader(bytes.NewReader(packed))
 	if err == nil {

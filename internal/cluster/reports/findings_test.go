@@ -1,4 +1,4 @@
-package findings
+package reports
 
 import (
 	"crypto/rand"
@@ -24,8 +24,8 @@ func TestLargeFindingsFitAReport(t *testing.T) {
 	for range 8000 {
 		f.Status.Spaces = append(f.Status.Spaces, service.SpaceStatus{Space: rand.Text(), Backlog: 1})
 	}
-	Scrub(&f.Status)
-	packed, err := Encode(f)
+	ScrubStatus(&f.Status)
+	packed, err := EncodeFindings(f)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -38,7 +38,7 @@ func TestLargeFindingsFitAReport(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	got, err := Decode(m.(protocol.NodeReport).Findings)
+	got, err := DecodeFindings(m.(protocol.NodeReport).Findings)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -53,7 +53,7 @@ func TestConfine(t *testing.T) {
 		Spaces:   []service.SpaceStatus{{Space: "patients", Backlog: 2}, {Space: "shop", Backlog: 1}},
 		Degraded: []service.Degradation{{Name: "writes_held_back", Detail: "patients"}, {Name: "disk_low", Detail: "7 bytes"}},
 		Trust:    &service.TrustStatus{Spaces: "patients,shop"}, Inventory: []service.Stock{{Lacks: "patients"}}}}
-	Confine(&f, func(space string) bool { return space == "shop" })
+	ConfineFindings(&f, func(space string) bool { return space == "shop" })
 	data, err := json.Marshal(f)
 	if text := string(data); err != nil || strings.Contains(text, "patients") || backlog(&f) != 3 ||
 		!strings.Contains(text, "7 bytes") || !strings.Contains(text, "op given up") {
@@ -62,14 +62,14 @@ func TestConfine(t *testing.T) {
 }
 
 func FuzzDecode(f *testing.F) {
-	packed, err := Encode(service.Findings{Log: []string{"line"}})
+	packed, err := EncodeFindings(service.Findings{Log: []string{"line"}})
 	if err != nil {
 		f.Fatal(err)
 	}
 	f.Add(packed)
 	f.Add(packed[:len(packed)/2])
 	f.Fuzz(func(t *testing.T, data []byte) {
-		if got, err := Decode(data); (got == nil) == (err == nil) {
+		if got, err := DecodeFindings(data); (got == nil) == (err == nil) {
 			t.Errorf("Decode = %v, %v", got, err)
 		}
 	})
