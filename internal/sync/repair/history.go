@@ -6,7 +6,6 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/retention"
-	"github.com/causeway-sync/causeway/internal/sync/callback"
 	"github.com/causeway-sync/causeway/internal/sync/storeread"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
@@ -180,7 +179,7 @@ func gapOf(r session.Reader, key []byte) (protocol.Feed, *session.Fold, error) {
 // fillAll fetches ops one after the other, until one stays in its gap. Work that is tried again only after a pause, such
 // as a delivery, then finds all that it needs at its next try.
 func (r *Repairer) fillAll(keys [][]byte) {
-	callback.Repeat(func(more func(bool)) {
+	storeread.Repeat(func(more func(bool)) {
 		key := keys[0]
 		keys = keys[1:]
 		r.fillIn(key, func() {

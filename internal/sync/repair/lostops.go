@@ -6,7 +6,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/merge"
-	"github.com/causeway-sync/causeway/internal/sync/callback"
+	"github.com/causeway-sync/causeway/internal/sync/storeread"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
@@ -51,7 +51,7 @@ func (s *Seeker) Tick() {
 		return
 	}
 	s.busy = true
-	callback.Repeat(s.step, func() { s.busy = false })
+	storeread.Repeat(s.step, func() { s.busy = false })
 }
 
 // step sees to the next note of a stand-in, and tells whether to go on at once.

@@ -11,7 +11,6 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/merge"
-	"github.com/causeway-sync/causeway/internal/sync/callback"
 	"github.com/causeway-sync/causeway/internal/sync/digests"
 	"github.com/causeway-sync/causeway/internal/sync/origins"
 	"github.com/causeway-sync/causeway/internal/sync/storeread"
@@ -166,7 +165,7 @@ func (r *Repairer) run() {
 		return
 	}
 	r.busy, r.tries = true, make(map[string]int)
-	callback.Repeat(func(then func(more bool)) {
+	storeread.Repeat(func(then func(more bool)) {
 		key := r.queue[0]
 		r.queue = r.queue[1:]
 		r.now = string(key)

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/callback"
 )
 
 // MendWait is how long what a client asked for waits until a damaged record is repaired.
@@ -58,7 +57,7 @@ func Retry(do func(then func(error)), mend func(c *session.CorruptError, then fu
 // retryAfter is [Retry] after the first try has failed with err.
 func retryAfter(err error, do func(then func(error)), mend func(c *session.CorruptError, then func()), then func(error)) {
 	var damage Damage
-	callback.Repeat(func(more func(bool)) {
+	Repeat(func(more func(bool)) {
 		c := damage.Next(err)
 		if c == nil {
 			more(false)

@@ -1,4 +1,6 @@
-package callback
+package storeread
+
+// This file has loops over steps that report their outcome by a callback, at once or later.
 
 // Repeat calls do until it says that there is no more, then calls done. It is a loop and
 // no recursion, so a host may answer at once, any number of times.
