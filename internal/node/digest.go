@@ -12,7 +12,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/store"
-	"github.com/causeway-sync/causeway/internal/sync/digests"
 	"github.com/causeway-sync/causeway/internal/sync/repair"
 	"github.com/causeway-sync/causeway/internal/sync/storeread"
 	"github.com/causeway-sync/causeway/protocol"
@@ -92,7 +91,7 @@ func (n *Node) spaceDigest(ctx context.Context, space string) (d service.Digest,
 func (n *Node) digest(ctx context.Context, ask protocol.DigestAsk) (d protocol.Digest, err error) {
 	var damage error
 	err = n.read(ctx, func(r session.Reader) (err error) {
-		if d, damage, err = digests.Of(r, ask); errors.Is(damage, session.ErrHistoryAway) {
+		if d, damage, err = repair.DigestOf(r, ask); errors.Is(damage, session.ErrHistoryAway) {
 			damage, err = nil, damage // the contents are fetched
 		}
 		return err

@@ -16,8 +16,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/store/memstore"
 	"github.com/causeway-sync/causeway/internal/sync/ahead"
 	"github.com/causeway-sync/causeway/internal/sync/changelog"
-	"github.com/causeway-sync/causeway/internal/sync/digests"
 	"github.com/causeway-sync/causeway/internal/sync/origins"
+	"github.com/causeway-sync/causeway/internal/sync/repair"
 	"github.com/causeway-sync/causeway/internal/sync/startup"
 	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/internal/testing/purity"
@@ -228,7 +228,7 @@ func (p *peer) pull(from *peer, ops int) {
 func (p *peer) digest(id string) (sum [32]byte) {
 	p.t.Helper()
 	p.shown(func(r session.Reader) error {
-		d, _, err := digests.Of(r, protocol.DigestAsk{Space: space, Session: id})
+		d, _, err := repair.DigestOf(r, protocol.DigestAsk{Space: space, Session: id})
 		sum = d.Sum
 		return err
 	})

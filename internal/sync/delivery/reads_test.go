@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/digests"
 	"github.com/causeway-sync/causeway/internal/sync/origins"
+	"github.com/causeway-sync/causeway/internal/sync/repair"
 	"github.com/causeway-sync/causeway/internal/sync/uplink"
 	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 	"github.com/causeway-sync/causeway/protocol"
@@ -191,7 +191,7 @@ func TestChainsAndDigest(t *testing.T) {
 		if err != nil || !errors.Is(damage, session.ErrCorrupt) || !reflect.DeepEqual(got, want) {
 			t.Errorf("Chains = %+v, %v, %v, want %+v and the damage", got, damage, err, want)
 		}
-		d, damage, err := digests.Of(r, protocol.DigestAsk{Space: syncfixture.Space})
+		d, damage, err := repair.DigestOf(r, protocol.DigestAsk{Space: syncfixture.Space})
 		if err != nil || !errors.Is(damage, session.ErrCorrupt) || d.Sum != (protocol.Sum{}) {
 			t.Errorf("Digest over damage: %+v, %v, %v, want the damage and no sum", d, damage, err)
 		}

@@ -7,7 +7,6 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/views"
-	"github.com/causeway-sync/causeway/internal/sync/digests"
 	"github.com/causeway-sync/causeway/internal/sync/repair"
 	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 	"github.com/causeway-sync/causeway/protocol"
@@ -17,7 +16,7 @@ func askDigest(p *syncfixture.Peer, ask protocol.DigestAsk) (d protocol.Digest) 
 	p.T.Helper()
 	ask.Space = syncfixture.Space
 	p.MustView(func(r session.Reader) (err error) {
-		d, _, err = digests.Of(r, ask)
+		d, _, err = repair.DigestOf(r, ask)
 		return err
 	})
 	return d
@@ -46,7 +45,7 @@ func TestBriefDigestCostsItsSessions(t *testing.T) {
 		ask.Brief = true
 		p.MustUpdate(func(tx session.Tx) error {
 			m := &syncfixture.Metered{Tx: tx}
-			got, _, err := digests.Of(m, ask)
+			got, _, err := repair.DigestOf(m, ask)
 			if records = m.Records; got.Sum != want.Sum || got.Next != want.Next || !got.Vector.IsEmpty() {
 				t.Errorf("the brief digest is %+v, want %+v without its vector", got, want)
 			}

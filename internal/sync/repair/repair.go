@@ -11,7 +11,6 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/merge"
-	"github.com/causeway-sync/causeway/internal/sync/digests"
 	"github.com/causeway-sync/causeway/internal/sync/origins"
 	"github.com/causeway-sync/causeway/internal/sync/storeread"
 	"github.com/causeway-sync/causeway/protocol"
@@ -392,7 +391,7 @@ func RebuildSession(tx session.Tx, space, id string) error {
 // shows something else now.
 func Reconcile(tx session.Tx, id string, other protocol.Digest) (changed bool, err error) {
 	ask := protocol.DigestAsk{Space: other.Space, Session: id}
-	ours, damage, err := digests.Of(tx, ask)
+	ours, damage, err := DigestOf(tx, ask)
 	if err != nil {
 		return false, err
 	}
@@ -415,6 +414,6 @@ func Reconcile(tx session.Tx, id string, other protocol.Digest) (changed bool, e
 	if err != nil {
 		return false, fmt.Errorf("rebuild session %s of %s: %w", id, other.Space, err)
 	}
-	now, damage, err := digests.Of(tx, ask)
+	now, damage, err := DigestOf(tx, ask)
 	return now.Sum != ours.Sum, cmp.Or(err, damage)
 }

@@ -21,7 +21,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/session/waiting"
 	"github.com/causeway-sync/causeway/internal/sync/changelog"
-	"github.com/causeway-sync/causeway/internal/sync/digests"
+	"github.com/causeway-sync/causeway/internal/sync/repair"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/live"
 	"github.com/causeway-sync/causeway/protocol/replica"
@@ -221,7 +221,7 @@ func (s *Service) MessageByID(_ context.Context, space, id, message string) (ses
 func (s *Service) Digest(_ context.Context, q service.DigestQuery) (service.Digest, error) {
 	var d protocol.Digest
 	err := s.view(func(r session.Reader) (err error) {
-		d, _, err = digests.Of(r, protocol.DigestAsk{Space: q.Space, Session: q.Session})
+		d, _, err = repair.DigestOf(r, protocol.DigestAsk{Space: q.Space, Session: q.Session})
 		return err
 	})
 	if err == nil && q.Session != "" && d.Sessions == 0 {

@@ -1,4 +1,4 @@
-package digests
+package repair
 
 import (
 	"cmp"
@@ -12,10 +12,12 @@ import (
 	"github.com/causeway-sync/causeway/protocol/replica"
 )
 
-// Of answers a DigestAsk; the caller adds its name. A session that is not held
+// This file hashes the state of sessions, so that two nodes can be compared.
+
+// DigestOf answers a DigestAsk; the caller adds its name. A session that is not held
 // counts for nothing. damage names a record to be repaired; the digest says then
 // that it is worth nothing.
-func Of(r session.Reader, ask protocol.DigestAsk) (d protocol.Digest, damage, err error) {
+func DigestOf(r session.Reader, ask protocol.DigestAsk) (d protocol.Digest, damage, err error) {
 	d.Space = ask.Space
 	if ask.Session == "" {
 		return digests(r, ask)

@@ -1,2 +1,0 @@
-// Package digests hashes the state of sessions, so that two nodes can be compared.
-package digests
