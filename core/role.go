@@ -6,7 +6,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/service"
-	"github.com/causeway-sync/causeway/internal/sync/freeing"
+	"github.com/causeway-sync/causeway/internal/sync/sweep"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -55,4 +55,4 @@ func (c role) PeerHeard() bool { return c.reports.PeerHeard() }
 
 func (c role) BacklogSince(node string) (uint64, bool) { return c.reports.BacklogSince(node) }
 
-func (c role) MaySend(node string, wait freeing.Wait) bool { return c.reports.MaySend(node, wait) }
+func (c role) MaySend(node string, wait sweep.FreeingWait) bool { return c.reports.MaySend(node, wait) }

@@ -11,8 +11,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/cluster/reports"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/service"
-	"github.com/causeway-sync/causeway/internal/sync/freeing"
 	"github.com/causeway-sync/causeway/internal/sync/health"
+	"github.com/causeway-sync/causeway/internal/sync/sweep"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -70,7 +70,7 @@ func (l *coreLink) currentReport(ctx context.Context) (protocol.NodeReport, erro
 	return report, err
 }
 
-func (l *coreLink) tellReport(ctx context.Context, core string, reports *health.Reports, settling *freeing.Settling) error {
+func (l *coreLink) tellReport(ctx context.Context, core string, reports *health.Reports, settling *sweep.Settling) error {
 	region := l.regionInUse()
 	report, err := l.currentReport(ctx)
 	if err != nil || region != l.regionInUse() { // another report follows the next attach

@@ -5,7 +5,7 @@ import (
 	"sync"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/freeing"
+	"github.com/causeway-sync/causeway/internal/sync/sweep"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -29,16 +29,16 @@ func (q *questions) take() (asked []protocol.FeedSeq) {
 	return asked
 }
 
-func (l *coreLink) newSettling() *freeing.Settling {
+func (l *coreLink) newSettling() *sweep.Settling {
 	carries := func(space string) bool {
 		names, everything := l.carried()
 		return everything || slices.Contains(names, space)
 	}
-	return &freeing.Settling{Node: l.cfg.Node, Carries: carries, CoreHolds: l.node.CoreHolds}
+	return &sweep.Settling{Node: l.cfg.Node, Carries: carries, CoreHolds: l.node.CoreHolds}
 }
 
 // settled returns the answers for the next report.
-func (l *coreLink) settled(s *freeing.Settling) (answers []protocol.FeedSeq, _ error) {
+func (l *coreLink) settled(s *sweep.Settling) (answers []protocol.FeedSeq, _ error) {
 	err := l.node.View(func(r session.Reader) (err error) {
 		answers, err = s.Answer(r, l.questions.take())
 		return err

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/freeing"
+	"github.com/causeway-sync/causeway/internal/sync/sweep"
 	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/sim/plan"
@@ -129,7 +129,7 @@ func (w *world) judgeCorrections() {
 }
 
 // maySend implements [sweep.Backlogs.MaySend]. An operator has revoked the nodes that are gone.
-func (n *node) maySend(name string, wait freeing.Wait) bool {
+func (n *node) maySend(name string, wait sweep.FreeingWait) bool {
 	return slices.ContainsFunc(n.w.nodes, func(other *node) bool {
 		h, reported := n.reports[other.lane]
 		return other.name == name && !other.gone && wait.MaySend(h, reported, time.UnixMilli(n.w.now.Milliseconds()))

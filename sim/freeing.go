@@ -6,14 +6,14 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/filesync"
-	"github.com/causeway-sync/causeway/internal/sync/freeing"
 	"github.com/causeway-sync/causeway/internal/sync/health"
 	"github.com/causeway-sync/causeway/internal/sync/storeread"
+	"github.com/causeway-sync/causeway/internal/sync/sweep"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// freeingRule implements [sweep.FreeingRule]. It gathers the facts for package freeing.
+// freeingRule implements [sweep.FreeingRule]. It gathers the facts for package sweep.
 type freeingRule struct{ n *node }
 
 func (f freeingRule) MayFree(space, id string, ago time.Duration) bool {
@@ -22,8 +22,8 @@ func (f freeingRule) MayFree(space, id string, ago time.Duration) bool {
 	if search == nil {
 		search = &filesync.Prefetch{Host: &prefetchHost{n: n}}
 	}
-	may, err := freeing.Session{
-		Known: freeing.Knows(sweepHost{n}.Wholeness(space), ago, n.core != nil, func() bool { return n.edgesHeard(space, ago) }),
+	may, err := sweep.FreeingSession{
+		Known: sweep.KnowsEnoughToFree(sweepHost{n}.Wholeness(space), ago, n.core != nil, func() bool { return n.edgesHeard(space, ago) }),
 		Owes: func() bool {
 			return slices.ContainsFunc(n.files.disk, func(s *storedFile) bool { return s.Space == space && s.Session == id && n.unsentFile(s.File) })
 		},
@@ -79,7 +79,7 @@ func (n *node) edgesHeard(space string, ago time.Duration) bool {
 			wrote := func(head protocol.FeedHead) bool { return head.Origin.Node() == edge.name }
 			return edge.core == nil && !edge.gone && edge.area == n.area && slices.ContainsFunc(n.headsIn(space), wrote)
 		}
-		return !edge.gone && freeing.WritesTo(h, space) && freeing.Lags(h, moment)
+		return !edge.gone && sweep.WritesTo(h, space) && sweep.Lags(h, moment)
 	})
 }
 

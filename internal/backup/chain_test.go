@@ -21,7 +21,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/store/inventory"
 	"github.com/causeway-sync/causeway/internal/store/keyring"
 	"github.com/causeway-sync/causeway/internal/store/migrate"
-	"github.com/causeway-sync/causeway/internal/sync/freeing"
+	"github.com/causeway-sync/causeway/internal/sync/sweep"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
@@ -276,11 +276,11 @@ func TestIncrementHasUpgradeMark(t *testing.T) {
 		chain := [][]byte{s.backUp(nil)}
 		for _, want := range []bool{false, true} {
 			if want {
-				s.do(freeing.MarkUpgraded)
+				s.do(sweep.MarkUpgraded)
 			}
 			chain = append(chain, s.backUp(chain[len(chain)-1]))
 			s.comesBack(chain...).do(func(tx session.Tx) error {
-				upgraded, err := freeing.Upgraded(tx)
+				upgraded, err := sweep.Upgraded(tx)
 				if upgraded != want {
 					t.Errorf("the restored store is marked: %v, want %v", upgraded, want)
 				}

@@ -10,7 +10,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/freeing"
+	"github.com/causeway-sync/causeway/internal/sync/sweep"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -45,7 +45,7 @@ func (h partHost) Settled(ctx context.Context, space string, op vclock.Dot) bool
 
 func (h partHost) Knows(space string, ago time.Duration) bool {
 	core, ok := h.role.(CoreRole)
-	return freeing.Knows(h.wholeness(space), ago, ok, func() bool { return core.EdgesHeard(space, time.Now().Add(-ago)) })
+	return sweep.KnowsEnoughToFree(h.wholeness(space), ago, ok, func() bool { return core.EdgesHeard(space, time.Now().Add(-ago)) })
 }
 
 func (h partHost) FileLinks() filekeeper.Links { return h.role.FileLinks() }

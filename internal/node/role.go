@@ -10,7 +10,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session/erase"
 	"github.com/causeway-sync/causeway/internal/sync/completeness"
 	"github.com/causeway-sync/causeway/internal/sync/erasure"
-	"github.com/causeway-sync/causeway/internal/sync/freeing"
+	"github.com/causeway-sync/causeway/internal/sync/sweep"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -70,7 +70,7 @@ type CoreRole interface {
 	// BacklogSince is [sweep.Backlogs.Since].
 	BacklogSince(node string) (since uint64, states bool)
 	// MaySend is [sweep.Backlogs.MaySend].
-	MaySend(node string, wait freeing.Wait) bool
+	MaySend(node string, wait sweep.FreeingWait) bool
 
 	// Concerned lists the regions that have or had a space.
 	Concerned(space string) []string

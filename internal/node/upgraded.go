@@ -5,19 +5,19 @@ import (
 	"fmt"
 	"sync/atomic"
 
-	"github.com/causeway-sync/causeway/internal/sync/freeing"
 	"github.com/causeway-sync/causeway/internal/sync/storeread"
+	"github.com/causeway-sync/causeway/internal/sync/sweep"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
-// upgradeMark says whether the node's cluster has run a release before 0.8.0; see [freeing.MarkUpgraded].
+// upgradeMark says whether the node's cluster has run a release before 0.8.0; see [sweep.MarkUpgraded].
 type upgradeMark struct {
 	known  atomic.Bool
 	stored bool // belongs to the sweep, once the node is open
 }
 
 func (n *Node) readUpgraded() (err error) {
-	n.upgraded.stored, err = storeread.Value(n.View, freeing.Upgraded)
+	n.upgraded.stored, err = storeread.Value(n.View, sweep.Upgraded)
 	n.upgraded.known.Store(n.upgraded.stored)
 	return err
 }
@@ -32,7 +32,7 @@ func (n *Node) storeUpgraded(ctx context.Context) error {
 	if n.upgraded.stored || !n.Upgraded() {
 		return nil
 	}
-	if err := n.sweepUpdate(ctx, freeing.MarkUpgraded); err != nil {
+	if err := n.sweepUpdate(ctx, sweep.MarkUpgraded); err != nil {
 		return fmt.Errorf("mark the store as upgraded: %w", err)
 	}
 	n.upgraded.stored = true

@@ -4,8 +4,8 @@ import (
 	"log/slog"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/sync/freeing"
 	"github.com/causeway-sync/causeway/internal/sync/health"
+	"github.com/causeway-sync/causeway/internal/sync/sweep"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -34,8 +34,8 @@ func (r *Reports) HeardSince(space string, since time.Time) bool {
 	return len(unreported)+len(lagging) == 0
 }
 
-// MaySend is [freeing.Wait.MaySend] for a node. A revoked node sends nothing.
-func (r *Reports) MaySend(node string, wait freeing.Wait) bool {
+// MaySend is [sweep.FreeingWait.MaySend] for a node. A revoked node sends nothing.
+func (r *Reports) MaySend(node string, wait sweep.FreeingWait) bool {
 	if r.cfg.Revoked()[node] {
 		return false
 	}
@@ -68,11 +68,11 @@ func (r *Reports) lagging(space string, since, now time.Time) (lagging, ask []st
 	defer r.mu.Unlock()
 	var pause time.Duration
 	for name, h := range r.heard {
-		if !freeing.WritesTo(h, space) {
+		if !sweep.WritesTo(h, space) {
 			continue
 		}
 		pause += askEach
-		if freeing.Lags(h, since) {
+		if sweep.Lags(h, since) {
 			lagging = append(lagging, name)
 		}
 	}

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/freeing"
 	"github.com/causeway-sync/causeway/internal/sync/health"
+	"github.com/causeway-sync/causeway/internal/sync/sweep"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -21,7 +21,7 @@ type question struct {
 	settled map[string]vclock.Seq // by edge
 }
 
-// Settled reports whether each edge of a space has said that an op is settled there; see [freeing.Settling]. It asks the others.
+// Settled reports whether each edge of a space has said that an op is settled there; see [sweep.Settling]. It asks the others.
 // Edges of 0.7.0 cannot say that, and edges without a report are left to [Reports.HeardSince].
 func (r *Reports) Settled(space string, op vclock.Dot) bool {
 	excluded := r.cfg.Excluded(space)
@@ -45,7 +45,7 @@ func (r *Reports) unsettled(op protocol.FeedSeq, excluded map[string]bool, now t
 	var lagging []string
 	var pause time.Duration
 	for name, h := range r.heard {
-		if !h.StatesOps || !freeing.WritesTo(h, op.Space) || excluded[name] {
+		if !h.StatesOps || !sweep.WritesTo(h, op.Space) || excluded[name] {
 			continue
 		}
 		pause += askEach

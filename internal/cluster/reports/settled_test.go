@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/sync/freeing"
 	"github.com/causeway-sync/causeway/internal/sync/health"
+	"github.com/causeway-sync/causeway/internal/sync/sweep"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -47,7 +47,7 @@ func TestPruningWaitsForEachEdgeToApplyIt(t *testing.T) {
 func TestRevokedEdgeSendsNothing(t *testing.T) {
 	t.Parallel()
 	r := Reports{cfg: Config{Revoked: func() map[string]bool { return map[string]bool{"stolen": true} }}}
-	if r.MaySend("stolen", freeing.Wait{}) || !r.MaySend("till", freeing.Wait{}) {
+	if r.MaySend("stolen", sweep.FreeingWait{}) || !r.MaySend("till", sweep.FreeingWait{}) {
 		t.Error("want the core to wait for the till, and not for the revoked edge")
 	}
 }

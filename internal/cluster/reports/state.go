@@ -9,8 +9,8 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/fleetview"
-	"github.com/causeway-sync/causeway/internal/sync/freeing"
 	"github.com/causeway-sync/causeway/internal/sync/health"
+	"github.com/causeway-sync/causeway/internal/sync/sweep"
 	"github.com/causeway-sync/causeway/internal/sync/uplink"
 	"github.com/causeway-sync/causeway/protocol"
 )
@@ -63,7 +63,7 @@ func (r *Reports) Using(edges []service.EdgeStatus, spaces []string) []service.E
 		r.mu.Unlock()
 		return !slices.ContainsFunc(spaces, func(space string) bool {
 			if reported {
-				return freeing.WritesTo(h, space)
+				return sweep.WritesTo(h, space)
 			}
 			if excluded[space] == nil {
 				excluded[space] = r.cfg.Excluded(space)

@@ -15,13 +15,13 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/files"
 	"github.com/causeway-sync/causeway/internal/sync/backlog"
-	"github.com/causeway-sync/causeway/internal/sync/freeing"
 	"github.com/causeway-sync/causeway/internal/sync/storeread"
+	"github.com/causeway-sync/causeway/internal/sync/sweep"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// Package freeing has the rule for freeing values and files. Files that wait for the rule are called spare, and are bounded.
+// Package sweep has the rule for freeing values and files. Files that wait for the rule are called spare, and are bounded.
 
 const (
 	// MaxSpare bounds the bytes of a node's spare files. Beyond it, the sessions with the most lose their oldest ones.
@@ -40,7 +40,7 @@ func (k *Keeper) MayFree(space, id string, ago time.Duration) bool {
 
 // mayFree is MayFree, also for an attachment. Only that waits for the attachments of its session, which can be lost for good.
 func (k *Keeper) mayFree(space, id string, ago time.Duration, attachment bool) bool {
-	may, err := freeing.Session{
+	may, err := sweep.FreeingSession{
 		Known: k.node.Knows(space, ago),
 		Owes:  func() bool { return slices.ContainsFunc(k.queued(space, id), k.Owed) },
 		Lacking: func() ([]protocol.File, error) {

@@ -2,7 +2,7 @@ package migrate
 
 import (
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/freeing"
+	"github.com/causeway-sync/causeway/internal/sync/sweep"
 	"github.com/causeway-sync/causeway/protocol/replica"
 )
 
@@ -11,7 +11,7 @@ import (
 func markUpgraded(update Update) error {
 	return update(func(tx session.Tx) error {
 		for range replica.SpacesFrom(tx, "") {
-			return freeing.MarkUpgraded(tx)
+			return sweep.MarkUpgraded(tx)
 		}
 		return nil
 	})

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/freeing"
+	"github.com/causeway-sync/causeway/internal/sync/sweep"
 	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 )
 
@@ -23,7 +23,7 @@ func TestOnlyAnEarlierStoreIsMarked(t *testing.T) {
 			p.Must(id, session.OpenSession{})
 		}
 		p.MustView(func(r session.Reader) error {
-			marked, err := freeing.Upgraded(r)
+			marked, err := sweep.Upgraded(r)
 			if marked != earlier {
 				t.Errorf("marked = %v, want %v", marked, earlier)
 			}

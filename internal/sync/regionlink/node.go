@@ -10,8 +10,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/delivery"
-	"github.com/causeway-sync/causeway/internal/sync/freeing"
 	"github.com/causeway-sync/causeway/internal/sync/streams"
+	"github.com/causeway-sync/causeway/internal/sync/sweep"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 )
@@ -81,7 +81,7 @@ type Config struct {
 	// Unfilled says that the store was empty at a start, and has not been level with the other regions since.
 	Unfilled bool
 	// Mark is exchanged with the other regions. It may be nil.
-	Mark freeing.Mark
+	Mark sweep.Mark
 }
 
 // Node is a core node's part in the exchange with other regions.

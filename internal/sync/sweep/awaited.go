@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/freeing"
 	"github.com/causeway-sync/causeway/internal/sync/health"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
@@ -62,7 +61,7 @@ func (s *Sweep) stillAwaited(r session.Reader, at session.AwaitingSession) (left
 			return nil, false, err
 		}
 		stored := head.Seq >= a.Write.Seq // otherwise the feed was cut back, or the space has left the node
-		wait := freeing.Wait{Seen: s.awaitedFor(a), Stored: time.Duration(now-min(now, a.Since)) * time.Millisecond}
+		wait := FreeingWait{Seen: s.awaitedFor(a), Stored: time.Duration(now-min(now, a.Since)) * time.Millisecond}
 		if stored && s.maySend(a.By.Origin.Node(), wait) {
 			left = append(left, a)
 		}
@@ -81,7 +80,7 @@ func (s *Sweep) awaitedFor(a session.AwaitedRelabel) time.Duration {
 }
 
 // maySend is [Backlogs.MaySend]. An edge has no reports, and so waits for as long as a core node does without one.
-func (s *Sweep) maySend(node string, wait freeing.Wait) bool {
+func (s *Sweep) maySend(node string, wait FreeingWait) bool {
 	if s.Backlogs.MaySend == nil {
 		return wait.MaySend(health.Heard{}, false, time.Time{})
 	}

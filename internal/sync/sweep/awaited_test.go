@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/freeing"
 	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 )
 
@@ -25,7 +24,7 @@ func newBrokenBacklog(t *testing.T) *brokenBacklog {
 	h := &labelSweeper{sweeper: &sweeper{Host: syncfixture.NewHost(t, "core-1"), level: true}}
 	b := &brokenBacklog{labelSweeper: h, t: t, edge: syncfixture.NewPeer(t, "edge-1"), core: &syncfixture.Peer{T: t, Disk: h.Disk, Rep: h.Rep, WallTime: h.WallTime}}
 	b.sweep = Sweep{Host: h, Node: "core-1", Erases: true, Backlogs: Backlogs{Patience: time.Hour, Wall: time.Now,
-		Since: func(string) (uint64, bool) { return 1, true }, MaySend: func(string, freeing.Wait) bool { return !b.revoked }}}
+		Since: func(string) (uint64, bool) { return 1, true }, MaySend: func(string, FreeingWait) bool { return !b.revoked }}}
 	for _, id := range []string{"kiosk", "guest", "own"} {
 		b.edge.Must(id, session.OpenSession{Labels: map[string]string{"user": "ann"}})
 	}

@@ -1,4 +1,4 @@
-package freeing
+package sweep
 
 import (
 	"slices"
@@ -53,18 +53,18 @@ func TestMaySend(t *testing.T) {
 	heard := func(ago time.Duration, backlog uint64) health.Heard {
 		return health.Heard{NodeReport: protocol.NodeReport{Core: "c", Backlog: backlog, BacklogSince: 1 << 41}, At: uint64(now.Add(-ago).UnixMilli())}
 	}
-	minute := Wait{Seen: time.Minute, Stored: time.Minute}
+	minute := FreeingWait{Seen: time.Minute, Stored: time.Minute}
 	for name, c := range map[string]struct {
-		wait           Wait
+		wait           FreeingWait
 		heard          health.Heard
 		reported, want bool
 	}{
 		"has sent everything since":   {minute, heard(time.Second, 0), true, false},
 		"not heard since":             {minute, heard(time.Hour, 0), true, true},
 		"a backlog and a fast clock":  {minute, heard(time.Second, 1), true, true},
-		"the core's clock has leaped": {Wait{Seen: time.Minute, Stored: 2 * health.ReportKept}, heard(time.Hour, 0), true, true},
+		"the core's clock has leaped": {FreeingWait{Seen: time.Minute, Stored: 2 * health.ReportKept}, heard(time.Hour, 0), true, true},
 		"no report":                   {minute, health.Heard{}, false, true},
-		"no report for 90 days":       {Wait{Stored: health.ReportKept + 1}, health.Heard{}, false, false},
+		"no report for 90 days":       {FreeingWait{Stored: health.ReportKept + 1}, health.Heard{}, false, false},
 	} {
 		if got := c.wait.MaySend(c.heard, c.reported, now); got != c.want {
 			t.Errorf("%s: MaySend() = %v, want %v", name, got, c.want)

@@ -1,4 +1,4 @@
-package freeing
+package sweep
 
 import (
 	"maps"

@@ -1,4 +1,4 @@
-package freeing
+package sweep
 
 import (
 	"github.com/causeway-sync/causeway/internal/session"

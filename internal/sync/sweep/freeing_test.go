@@ -1,4 +1,4 @@
-package freeing_test
+package sweep_test
 
 import (
 	"errors"
@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/sync/completeness"
-	"github.com/causeway-sync/causeway/internal/sync/freeing"
+	"github.com/causeway-sync/causeway/internal/sync/sweep"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -27,8 +27,8 @@ func TestMayFree(t *testing.T) {
 		"an edge that lacks a file":           {lacking: []protocol.File{{}}},
 		"an edge that cannot check its files": {err: errors.New("damaged")},
 	} {
-		got, err := freeing.Session{
-			Known:   freeing.Knows(c.has.Wholeness(), time.Minute, c.core, func() bool { return !c.edgeLags }),
+		got, err := sweep.FreeingSession{
+			Known:   sweep.KnowsEnoughToFree(c.has.Wholeness(), time.Minute, c.core, func() bool { return !c.edgeLags }),
 			Owes:    func() bool { return c.owes },
 			Lacking: func() ([]protocol.File, error) { return c.lacking, c.err },
 		}.MayFree()

@@ -1,13 +1,4 @@
-// Package freeing decides when a node may free expired sessions, replaced values, pruned checkpoints, and the files that nothing names any more:
-//
-//  1. The replacement is whole at the core: its ops, and the files that the session shows.
-//  2. No edge can make the old value count again. An edge that was cut off may bring the first try of the request that has
-//     replaced the value, or the message for an upload. The core waits for its edges. An edge relies on the core's copy,
-//     and asks the core before it frees what the core never got.
-//  3. No running backup needs it. The snapshot of the store sees to that for small values, and package filekeeper for files.
-//
-// Only erasing, clearing and redacting override the rule. Nodes and the simulator gather the facts, and this package decides.
-package freeing
+package sweep
 
 import (
 	"strings"
@@ -18,16 +9,26 @@ import (
 	"github.com/causeway-sync/causeway/protocol"
 )
 
-// Session has the facts about a session in which something was replaced. The functions are called only if they matter.
-type Session struct {
-	Known   bool                            // the result of [Knows] for the time of the replacement
+// This file decides when a node may free expired sessions, replaced values, pruned checkpoints, and the files that nothing names any more:
+//
+//  1. The replacement is whole at the core: its ops, and the files that the session shows.
+//  2. No edge can make the old value count again. An edge that was cut off may bring the first try of the request that has
+//     replaced the value, or the message for an upload. The core waits for its edges. An edge relies on the core's copy,
+//     and asks the core before it frees what the core never got.
+//  3. No running backup needs it. The snapshot of the store sees to that for small values, and package filekeeper for files.
+//
+// Only erasing, clearing and redacting override the rule. Nodes and the simulator gather the facts, and this package decides.
+
+// FreeingSession has the facts about a session in which something was replaced. The functions are called only if they matter.
+type FreeingSession struct {
+	Known   bool                            // the result of [KnowsEnoughToFree] for the time of the replacement
 	Owes    func() bool                     // reports whether the node has yet to bring a file of the session to the core
 	Lacking func() ([]protocol.File, error) // lists the files that the session shows and that are still to come
 }
 
 // MayFree reports whether the node may free what was replaced. It returns false with the error of Lacking. The caller checks
 // that the core holds the replacing ops.
-func (s Session) MayFree() (bool, error) {
+func (s FreeingSession) MayFree() (bool, error) {
 	if !s.Known || s.Owes() {
 		return false, nil
 	}
@@ -35,9 +36,9 @@ func (s Session) MayFree() (bool, error) {
 	return err == nil && len(lacking) == 0, err
 }
 
-// Knows reports whether a node has all that was written to a space until some time ago. Only a core node calls edgesHeard,
+// KnowsEnoughToFree reports whether a node has all that was written to a space until some time ago. Only a core node calls edgesHeard,
 // which must report that no edge of the space [Lags] behind that time.
-func Knows(whole completeness.Wholeness, ago time.Duration, core bool, edgesHeard func() bool) bool {
+func KnowsEnoughToFree(whole completeness.Wholeness, ago time.Duration, core bool, edgesHeard func() bool) bool {
 	return whole.Knows(ago, false) && (!core || edgesHeard())
 }
 
@@ -46,15 +47,15 @@ func Lags(h health.Heard, moment time.Time) bool {
 	return sentThrough(h) <= uint64(max(moment.UnixMilli(), 0))
 }
 
-// Wait says for how long a node has known that an edge has an op to send.
-type Wait struct {
+// FreeingWait says for how long a node has known that an edge has an op to send.
+type FreeingWait struct {
 	Seen   time.Duration // in this process, by the monotonic clock
 	Stored time.Duration // also before the last start, by the wall clock
 }
 
 // MaySend reports whether the edge may still send the op. It will not if it has reported since that nothing is left to send.
 // Without a report it is given up after [health.ReportKept], which is also when a report is dropped.
-func (w Wait) MaySend(h health.Heard, reported bool, now time.Time) bool {
+func (w FreeingWait) MaySend(h health.Heard, reported bool, now time.Time) bool {
 	if !reported {
 		return w.Stored <= health.ReportKept
 	}
