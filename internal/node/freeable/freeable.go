@@ -12,8 +12,8 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/views"
-	"github.com/causeway-sync/causeway/internal/sync/answers"
 	"github.com/causeway-sync/causeway/internal/sync/purge"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -73,7 +73,7 @@ func Of(ctx context.Context, r session.Reader) (Estimate, error) {
 
 // sizeOf adds up the keys and values of a session's own records, of its kept answers and of its ops.
 func (e *Estimate) sizeOf(ctx context.Context, r session.Reader, space, id string) (size int, err error) {
-	for _, prefix := range [][]byte{session.Prefix(space, id), answers.Prefix(space, id)} {
+	for _, prefix := range [][]byte{session.Prefix(space, id), writes.AnswersPrefix(space, id)} {
 		for entry, err := range r.Scan(prefix, nil, false) {
 			if err := cmp.Or(err, ctx.Err()); err != nil {
 				return 0, err

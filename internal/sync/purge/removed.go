@@ -3,7 +3,7 @@ package purge
 import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/retention"
-	"github.com/causeway-sync/causeway/internal/sync/answers"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -12,7 +12,7 @@ import (
 func Scrub(tx session.Tx, g replica.Gone, held vclock.Vector) (retention.Scrubbed, error) {
 	done, err := retention.Scrub(tx, g.Space, g.Session, held, PurgeBatch)
 	if done.Values && err == nil {
-		_, err = answers.Drop(tx, g, maxAnswersDropped)
+		_, err = writes.DropAnswers(tx, g, maxAnswersDropped)
 	}
 	if err != nil || done.Ops == 0 {
 		return done, err

@@ -10,10 +10,10 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/store/memstore"
-	"github.com/causeway-sync/causeway/internal/sync/answers"
 	"github.com/causeway-sync/causeway/internal/sync/purge"
 	"github.com/causeway-sync/causeway/internal/sync/storeread"
 	"github.com/causeway-sync/causeway/internal/sync/syncconfig"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/internal/testing/syncfixture"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -116,26 +116,26 @@ func TestWhenACoreNodeFrees(t *testing.T) {
 
 func TestExpiredAnswersGoAndLaterOnesStay(t *testing.T) {
 	t.Parallel()
-	const writes, young = 100, 7
+	const count, young = 100, 7
 	err := memstore.New().Update(func(tx session.Tx) error {
 		var profile strings.Builder
-		for i := range writes {
+		for i := range count {
 			if i%5 == 0 { // the answer becomes a base
 				for profile.Reset(); profile.Len() < 2000; {
 					profile.WriteString(rand.Text())
 				}
 			}
-			if err := answers.Keep(tx, syncfixture.Space, "s", fmt.Sprint(i), fmt.Append(nil, profile.String(), i)); err != nil {
+			if err := writes.KeepAnswer(tx, syncfixture.Space, "s", fmt.Sprint(i), fmt.Append(nil, profile.String(), i)); err != nil {
 				return err
 			}
-			if err := answers.Expire(tx, syncfixture.Space, "s", []string{fmt.Sprint(i - young)}); err != nil {
+			if err := writes.ExpireAnswers(tx, syncfixture.Space, "s", []string{fmt.Sprint(i - young)}); err != nil {
 				return err
 			}
-			if oldest, err := answers.Get(tx, syncfixture.Space, "s", fmt.Sprint(max(i-young+1, 0))); oldest == nil {
+			if oldest, err := writes.StoredAnswer(tx, syncfixture.Space, "s", fmt.Sprint(max(i-young+1, 0))); oldest == nil {
 				return fmt.Errorf("after write %d an answer is gone before its time: %v", i, err)
 			}
 		}
-		all, err := storeread.EntriesAt(tx, answers.Prefix(syncfixture.Space, "s"))
+		all, err := storeread.EntriesAt(tx, writes.AnswersPrefix(syncfixture.Space, "s"))
 		if len(all) != young+3 { // one expired base, and the two records that name bases
 			t.Errorf("%d records are kept for %d answers", len(all), young)
 		}

@@ -9,7 +9,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/approvals"
 	"github.com/causeway-sync/causeway/internal/session/views"
-	"github.com/causeway-sync/causeway/internal/sync/answers"
 	"github.com/causeway-sync/causeway/internal/sync/backlog"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
@@ -256,7 +255,7 @@ func answerDocument(tx session.Tx, cmd session.Command, w session.Written) (_ *s
 		return nil, false, nil
 	}
 	if w.Replayed {
-		kept, err := answers.Get(tx, cmd.Space, cmd.Session, cmd.Key)
+		kept, err := StoredAnswer(tx, cmd.Space, cmd.Session, cmd.Key)
 		if err != nil {
 			return nil, false, err
 		}
@@ -282,5 +281,5 @@ func answerDocument(tx session.Tx, cmd session.Command, w session.Written) (_ *s
 	if len(b) > MaxAnswerBytes {
 		return doc, false, nil
 	}
-	return doc, false, answers.Keep(tx, cmd.Space, cmd.Session, cmd.Key, b)
+	return doc, false, KeepAnswer(tx, cmd.Space, cmd.Session, cmd.Key, b)
 }

@@ -1,4 +1,4 @@
-package answers
+package writes
 
 import (
 	"bytes"
@@ -11,6 +11,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/protocol/replica"
 )
+
+// This file stores the first answer under an idempotency key, so that a retry gets the same answer.
 
 // The first answer under an idempotency key is kept for retries, if it shows the session. A small write changes little of
 // the session, so most answers are kept as a delta: compressed, with an earlier answer as the dictionary. That answer is the
@@ -32,8 +34,8 @@ const (
 	deltaShare = 8
 )
 
-// Keep keeps the first answer under a key.
-func Keep(tx session.Tx, space, id, key string, answer []byte) error {
+// KeepAnswer keeps the first answer under a key.
+func KeepAnswer(tx session.Tx, space, id, key string, answer []byte) error {
 	if len(answer) <= smallAnswer {
 		return tx.Put(answerKey(space, id, key), answer)
 	}
@@ -64,9 +66,9 @@ func deltaOf(r session.Reader, space, id string, answer []byte) ([]byte, error) 
 	return append(delta, s2.MakeDict(base, nil).Encode(nil, answer)...), nil
 }
 
-// Get returns the first answer under a key, or nil if this node does not have it. A delta is of no use once its base
+// StoredAnswer returns the first answer under a key, or nil if this node does not have it. A delta is of no use once its base
 // was dropped as damaged.
-func Get(r session.Reader, space, id, key string) ([]byte, error) {
+func StoredAnswer(r session.Reader, space, id, key string) ([]byte, error) {
 	if whole, err := r.Get(answerKey(space, id, key)); err != nil || whole != nil {
 		return whole, err
 	}
@@ -86,9 +88,9 @@ func Get(r session.Reader, space, id, key string) ([]byte, error) {
 	return answer, nil
 }
 
-// Expire drops the answers under some keys, which come in the order of their writes. A base stays until the next
+// ExpireAnswers drops the answers under some keys, which come in the order of their writes. A base stays until the next
 // base expires, because the deltas between the two need it.
-func Expire(tx session.Tx, space, id string, keys []string) error {
+func ExpireAnswers(tx session.Tx, space, id string, keys []string) error {
 	for _, key := range keys {
 		for _, name := range []string{key, deltaMark + key} {
 			kept, err := tx.Get(answerKey(space, id, name))
@@ -119,18 +121,18 @@ func expireBase(tx session.Tx, space, id, key string) error {
 	return tx.Put(answerKey(space, id, expiredBase), []byte(key))
 }
 
-// Prefix begins the keys of the answers that are kept for a session.
-func Prefix(space, id string) []byte {
+// AnswersPrefix begins the keys of the answers that are kept for a session.
+func AnswersPrefix(space, id string) []byte {
 	return append(append(append(append([]byte("y/"), space...), 0), id...), 0)
 }
 
-func answerKey(space, id, key string) []byte { return append(Prefix(space, id), key...) }
+func answerKey(space, id, key string) []byte { return append(AnswersPrefix(space, id), key...) }
 
-// Drop removes answers kept for retries in an erased session, at most
+// DropAnswers removes answers kept for retries in an erased session, at most
 // limit of them, and reports whether there may be more.
-func Drop(tx session.Tx, g replica.Gone, limit int) (more bool, err error) {
+func DropAnswers(tx session.Tx, g replica.Gone, limit int) (more bool, err error) {
 	var keys [][]byte
-	for e, err := range tx.Scan(Prefix(g.Space, g.Session), nil, false) {
+	for e, err := range tx.Scan(AnswersPrefix(g.Space, g.Session), nil, false) {
 		if err != nil {
 			return false, err
 		}

@@ -1,4 +1,4 @@
-package answers_test
+package writes_test
 
 import (
 	"bytes"
@@ -8,7 +8,6 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/memstore"
-	"github.com/causeway-sync/causeway/internal/sync/answers"
 	"github.com/causeway-sync/causeway/internal/sync/writes"
 )
 
@@ -30,17 +29,17 @@ func TestKeptAnswersAreSmallAndExact(t *testing.T) {
 					profile = noise()
 				}
 				sent = append(sent, fmt.Appendf(nil, `{"version":"a:%d","context":{"profile":%q,"step":%d}}`, step, profile, step))
-				if err := answers.Keep(tx, "shop", "s", fmt.Sprint("step-", step), sent[step]); err != nil {
+				if err := writes.KeepAnswer(tx, "shop", "s", fmt.Sprint("step-", step), sent[step]); err != nil {
 					return err
 				}
 			}
 			for step, want := range sent {
-				if got, err := answers.Get(tx, "shop", "s", fmt.Sprint("step-", step)); err != nil || !bytes.Equal(got, want) {
+				if got, err := writes.StoredAnswer(tx, "shop", "s", fmt.Sprint("step-", step)); err != nil || !bytes.Equal(got, want) {
 					return fmt.Errorf("answer %d is %.80q, %v", step, got, err)
 				}
 			}
 			stored := -2 * size
-			for e, err := range tx.Scan(answers.Prefix("shop", "s"), nil, false) {
+			for e, err := range tx.Scan(writes.AnswersPrefix("shop", "s"), nil, false) {
 				if err != nil {
 					return err
 				}
@@ -50,14 +49,14 @@ func TestKeptAnswersAreSmallAndExact(t *testing.T) {
 				return fmt.Errorf("an answer to a small write takes %d bytes", stored/steps)
 			}
 			// Without its base, or with another one, a delta gives no answer and no wrong one.
-			if err := tx.Put(answers.AnswerKey("shop", "s", "step-0"), sent[steps-1]); err != nil || size < answers.SmallAnswer {
+			if err := tx.Put(writes.AnswerKey("shop", "s", "step-0"), sent[steps-1]); err != nil || size < writes.SmallAnswer {
 				return err
 			}
-			if err := tx.Delete(answers.AnswerKey("shop", "s", fmt.Sprint("step-", steps/2))); err != nil {
+			if err := tx.Delete(writes.AnswerKey("shop", "s", fmt.Sprint("step-", steps/2))); err != nil {
 				return err
 			}
 			for _, step := range []int{1, steps - 1} {
-				if got, err := answers.Get(tx, "shop", "s", fmt.Sprint("step-", step)); err != nil || got != nil {
+				if got, err := writes.StoredAnswer(tx, "shop", "s", fmt.Sprint("step-", step)); err != nil || got != nil {
 					return fmt.Errorf("without its base answer %d is %.80q, %v", step, got, err)
 				}
 			}

@@ -1,4 +1,4 @@
-package answers
+package writes
 
 var AnswerKey = answerKey
 
