@@ -6,8 +6,8 @@ import (
 	"errors"
 
 	"github.com/causeway-sync/causeway/internal/auth/audit"
+	"github.com/causeway-sync/causeway/internal/auth/authn"
 	"github.com/causeway-sync/causeway/internal/auth/token"
-	"github.com/causeway-sync/causeway/internal/auth/tokenwatch"
 	"github.com/causeway-sync/causeway/internal/refusal"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/intake"
@@ -52,13 +52,13 @@ func (c *conn) become(text string, who *token.Claims) error {
 	c.present.Store(id)
 	c.server.admit(c)
 	if text != "" {
-		watch, stop := tokenwatch.Context(c.life, func() error {
+		watch, stop := authn.WatchToken(c.life, func() error {
 			now, err := c.check(text)
 			return cmp.Or(err, service.SamePins(who, now))
 		})
 		c.stopWatch = stop
 		context.AfterFunc(watch, func() {
-			if err := tokenwatch.Ended(watch); err != nil && c.present.Load() == id {
+			if err := authn.TokenEnded(watch); err != nil && c.present.Load() == id {
 				c.cut(err)
 			}
 		})

@@ -13,7 +13,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/api/httpapi/parse"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/problem"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/push"
-	"github.com/causeway-sync/causeway/internal/auth/tokenwatch"
+	"github.com/causeway-sync/causeway/internal/auth/authn"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/protocol/live"
@@ -95,7 +95,7 @@ func (e *Events) run() error {
 	defer heartbeat.Stop()
 	for {
 		batch, err := e.sub.Next()
-		if why := tokenwatch.Ended(e.r.Context()); why != nil {
+		if why := authn.TokenEnded(e.r.Context()); why != nil {
 			err = why
 		}
 		if err != nil {
