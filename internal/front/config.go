@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"strconv"
 
-	"github.com/causeway-sync/causeway/internal/auth/localca"
 	"github.com/causeway-sync/causeway/internal/auth/secret"
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/session"
@@ -33,9 +32,9 @@ func (c TLSConfig) Validate() error {
 	}
 	switch {
 	case c.LocalName == "" && c.LocalDir == "":
-	case !localca.ValidName(c.LocalName):
+	case !validLocalName(c.LocalName):
 		return &config.FieldError{Path: "tls.local_name", Got: strconv.Quote(c.LocalName),
-			Rule: fmt.Sprintf("a lower-case name of at most %d characters that ends in .local, .internal or .home.arpa", localca.MaxName)}
+			Rule: fmt.Sprintf("a lower-case name of at most %d characters that ends in .local, .internal or .home.arpa", maxLocalName)}
 	case c.LocalDir == "":
 		return &config.FieldError{Path: "tls.local_dir", Got: "none", Rule: "a directory for the certificates of tls.local_name"}
 	case c.Certificate != "":

@@ -11,7 +11,6 @@ import (
 	"strings"
 	"sync/atomic"
 
-	"github.com/causeway-sync/causeway/internal/auth/localca"
 	"github.com/causeway-sync/causeway/internal/store/disk"
 )
 
@@ -67,27 +66,27 @@ func (l *localCertificate) renew(cluster *x509.Certificate) error {
 	return nil
 }
 
-func (l *localCertificate) read() (*localca.Authority, error) {
+func (l *localCertificate) read() (*nameAuthority, error) {
 	text, err := os.ReadFile(l.path(localAuthority))
 	if err != nil {
 		return nil, err
 	}
-	authority, err := localca.Parse(l.name, text)
+	authority, err := parseLocalAuthority(l.name, text)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w; restore the file, or remove it and give the browsers the new root", l.path(localAuthority), err)
 	}
 	return authority, nil
 }
 
-func (l *localCertificate) create() (*localca.Authority, error) {
-	text, err := localca.Create(l.name)
+func (l *localCertificate) create() (*nameAuthority, error) {
+	text, err := createLocalAuthority(l.name)
 	if err != nil {
 		return nil, err
 	}
 	if err := l.write(localAuthority, text, 0o600); err != nil {
 		return nil, err
 	}
-	return localca.Parse(l.name, text)
+	return parseLocalAuthority(l.name, text)
 }
 
 // write replaces a file, and gives it a mode regardless of the umask.

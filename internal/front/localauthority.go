@@ -1,4 +1,4 @@
-package localca
+package front
 
 import (
 	"crypto"
@@ -16,22 +16,33 @@ import (
 	"time"
 )
 
-// MaxName is the length of the longest name, which must fit a certificate's common name.
-const MaxName = 64
+// This file makes a certificate authority that can vouch for one local name, such as shop.local. Browsers trust
+// it in place of the cluster's root, whose keys can vouch for any site.
+//
+// The root signs one issuer, and its key is never stored. Both certificates carry the same name constraints. RFC 5280
+// lets a client ignore the constraints of a root, but not those of an issuer. So the only key that can be stolen is
+// limited to the name, whatever the client does with roots.
+//
+// The package reads no file and no clock. Its caller stores the authority, and dates the certificates.
+
+// maxLocalName is the length of the longest name, which must fit a certificate's common name.
+const maxLocalName = 64
 
 var localName = regexp.MustCompile(`^([a-z0-9]([a-z0-9-]*[a-z0-9])?\.)+(local|internal|home\.arpa)$`)
 
-// ValidName reports whether a name is in lower case, and in a domain that is reserved for private networks.
-func ValidName(name string) bool { return len(name) <= MaxName && localName.MatchString(name) }
+// validLocalName reports whether a name is in lower case, and in a domain that is reserved for private networks.
+func validLocalName(name string) bool {
+	return len(name) <= maxLocalName && localName.MatchString(name)
+}
 
-// Authority issues certificates for one name.
-type Authority struct {
+// nameAuthority issues certificates for one name.
+type nameAuthority struct {
 	name   string
 	issuer tls.Certificate // its chain ends with the root
 }
 
-// Create makes an authority for a valid name, and returns it as PEM for [Parse]. The text holds a private key.
-func Create(name string) ([]byte, error) {
+// createLocalAuthority makes an authority for a valid name, and returns it as PEM for [parseLocalAuthority]. The text holds a private key.
+func createLocalAuthority(name string) ([]byte, error) {
 	id := rand.Text()[:8] // browsers confuse authorities that have the same subject
 	root, rootKey, err := sign(constrained(name, "causeway root "+id, 1), nil, nil)
 	if err != nil {
@@ -44,8 +55,8 @@ func Create(name string) ([]byte, error) {
 	return encode(key, issuer, root)
 }
 
-// Parse reads what [Create] made for the same name.
-func Parse(name string, text []byte) (*Authority, error) {
+// parseLocalAuthority reads what [createLocalAuthority] made for the same name.
+func parseLocalAuthority(name string, text []byte) (*nameAuthority, error) {
 	issuer, err := tls.X509KeyPair(text, text)
 	if err != nil {
 		return nil, err
@@ -53,14 +64,14 @@ func Parse(name string, text []byte) (*Authority, error) {
 	if len(issuer.Certificate) != 2 || !slices.Equal(issuer.Leaf.PermittedDNSDomains, []string{name}) {
 		return nil, fmt.Errorf("it is not an authority for %s", name)
 	}
-	return &Authority{name: name, issuer: issuer}, nil
+	return &nameAuthority{name: name, issuer: issuer}, nil
 }
 
 // Root returns the certificate that browsers must trust, as PEM.
-func (a *Authority) Root() []byte { return certificatePEM(a.issuer.Certificate[1]) }
+func (a *nameAuthority) Root() []byte { return certificatePEM(a.issuer.Certificate[1]) }
 
 // Issue makes a server's certificate, and returns it as PEM with its issuer and its new private key.
-func (a *Authority) Issue(from, until time.Time) ([]byte, error) {
+func (a *nameAuthority) Issue(from, until time.Time) ([]byte, error) {
 	leaf, key, err := sign(&x509.Certificate{
 		Subject: pkix.Name{CommonName: a.name}, DNSNames: []string{a.name}, NotBefore: from, NotAfter: until,
 		KeyUsage: x509.KeyUsageDigitalSignature, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}, BasicConstraintsValid: true,

@@ -1,4 +1,4 @@
-package localca
+package front
 
 import (
 	"bytes"
@@ -11,14 +11,14 @@ import (
 // The stored key vouches only for servers of its name, also to a client that ignores the constraints of a root.
 func TestStoredKeyIsLimited(t *testing.T) {
 	t.Parallel()
-	text, err := Create("shop.local")
+	text, err := createLocalAuthority("shop.local")
 	if err != nil || bytes.Count(text, []byte("BEGIN PRIVATE KEY")) != 1 {
 		t.Fatalf("Create: %v, want a text with one key", err)
 	}
-	if _, err := Parse("other.local", text); err == nil {
+	if _, err := parseLocalAuthority("other.local", text); err == nil {
 		t.Error("Parse takes the authority of another name")
 	}
-	a, err := Parse("shop.local", text)
+	a, err := parseLocalAuthority("shop.local", text)
 	if err != nil {
 		t.Fatal(err)
 	}
