@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/node/degraded"
-	"github.com/causeway-sync/causeway/internal/node/freeable"
 	"github.com/causeway-sync/causeway/internal/node/largevalue"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/service"
@@ -107,7 +106,7 @@ func (rr *retentionReport) estimateFreeable(ctx context.Context) error {
 		if now == commit {
 			continue
 		}
-		found, err := storeread.Value(rr.view, func(r session.Reader) (freeable.Estimate, error) { return freeable.Of(ctx, r) })
+		found, err := storeread.Value(rr.view, func(r session.Reader) (FreeableEstimate, error) { return EstimateFreeable(ctx, r) })
 		commit, pause = now, max(rr.cfg.Sweep, found.Pause())
 		switch {
 		case ctx.Err() != nil:

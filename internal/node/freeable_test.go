@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/causeway-sync/causeway/internal/node/freeable"
+	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/session"
 )
 
@@ -23,9 +23,9 @@ func TestFreeableCountsOnlySessionsThatAreOver(t *testing.T) {
 		}
 	}
 	write(t, n, "s0", session.EraseSession{})
-	var found freeable.Estimate
+	var found node.FreeableEstimate
 	err := n.View(func(r session.Reader) (err error) {
-		found, err = freeable.Of(t.Context(), r)
+		found, err = node.EstimateFreeable(t.Context(), r)
 		return err
 	})
 	if err != nil || found.Sessions != 3 || found.Bytes < 3*size || found.Bytes > 4*size {

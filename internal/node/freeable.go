@@ -1,5 +1,4 @@
-// Package freeable estimates what retention would free: the records of the sessions that have ended or expired.
-package freeable
+package node
 
 import (
 	"bytes"
@@ -17,6 +16,8 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
+// This file estimates what retention would free: the records of the sessions that have ended or expired.
+
 const (
 	// sampled is how many sessions are measured. The others count as much as their mean.
 	sampled = 256
@@ -26,25 +27,25 @@ const (
 	overIndex = "v/"
 )
 
-// Estimate says what retention would free.
-type Estimate struct {
+// FreeableEstimate says what retention would free.
+type FreeableEstimate struct {
 	Sessions uint64 // that are over; counted
 	Bytes    uint64 // of their records, without their files; estimated
 	read     int    // records
 }
 
 // Pause returns how long to wait before the next estimate. It is some hundred times as long as this one took.
-func (e Estimate) Pause() time.Duration {
+func (e FreeableEstimate) Pause() time.Duration {
 	return min(time.Duration(e.read)*2*time.Millisecond, time.Hour)
 }
 
-// Of reads the index of the sessions that are over, and a random sample of these sessions.
-func Of(ctx context.Context, r session.Reader) (Estimate, error) {
-	var found Estimate
+// EstimateFreeable reads the index of the sessions that are over, and a random sample of these sessions.
+func EstimateFreeable(ctx context.Context, r session.Reader) (FreeableEstimate, error) {
+	var found FreeableEstimate
 	var sample [][]byte
 	for e, err := range r.Scan([]byte(overIndex), nil, false) {
 		if err != nil {
-			return Estimate{}, fmt.Errorf("count sessions that are over: %w", err)
+			return FreeableEstimate{}, fmt.Errorf("count sessions that are over: %w", err)
 		}
 		if found.Sessions++; len(sample) < sampled {
 			sample = append(sample, bytes.Clone(e.Key))
@@ -52,7 +53,7 @@ func Of(ctx context.Context, r session.Reader) (Estimate, error) {
 			sample[i] = bytes.Clone(e.Key)
 		}
 		if err := ctx.Err(); err != nil {
-			return Estimate{}, err
+			return FreeableEstimate{}, err
 		}
 	}
 	found.read = int(found.Sessions)
@@ -61,7 +62,7 @@ func Of(ctx context.Context, r session.Reader) (Estimate, error) {
 		id := string(key[bytes.LastIndexByte(key, 0)+1:])
 		size, err := found.sizeOf(ctx, r, string(purge.SpaceOfKey(key)), id)
 		if err != nil && !errors.Is(err, session.ErrSessionErased) { // an erasure is on its way, and leaves nothing to retention
-			return Estimate{}, fmt.Errorf("measure session %s: %w", id, err)
+			return FreeableEstimate{}, fmt.Errorf("measure session %s: %w", id, err)
 		}
 		sum += max(size-stays, 0)
 	}
@@ -72,7 +73,7 @@ func Of(ctx context.Context, r session.Reader) (Estimate, error) {
 }
 
 // sizeOf adds up the keys and values of a session's own records, of its kept answers and of its ops.
-func (e *Estimate) sizeOf(ctx context.Context, r session.Reader, space, id string) (size int, err error) {
+func (e *FreeableEstimate) sizeOf(ctx context.Context, r session.Reader, space, id string) (size int, err error) {
 	for _, prefix := range [][]byte{session.Prefix(space, id), writes.AnswersPrefix(space, id)} {
 		for entry, err := range r.Scan(prefix, nil, false) {
 			if err := cmp.Or(err, ctx.Err()); err != nil {
