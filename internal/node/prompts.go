@@ -1,9 +1,4 @@
-// Package prompts remembers which history a node has last shown for Anthropic's API, and writes that into the answer when
-// a client stores it. The model view then knows whether the answer's signed thinking may go back.
-//
-// The memory is lost at a restart, and knows nothing of views at other nodes. Such answers have no record, and the model
-// view judges them by the shape of the conversation.
-package prompts
+package node
 
 import (
 	"slices"
@@ -15,19 +10,25 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 )
 
+// This file remembers which history a node has last shown for Anthropic's API, and writes that into the answer when
+// a client stores it. The model view then knows whether the answer's signed thinking may go back.
+//
+// The memory is lost at a restart, and knows nothing of views at other nodes. Such answers have no record, and the model
+// view judges them by the shape of the conversation.
+
 // maxSessions bounds the memory to about 10 MB. A session is needed only from its view to its answer.
 const maxSessions = 50_000
 
-// Shown is the memory of one node. The zero value is empty, and is safe for concurrent use.
-type Shown struct {
+// shownPrompts is the memory of one node. The zero value is empty, and is safe for concurrent use.
+type shownPrompts struct {
 	mu       sync.Mutex
 	sessions *simplelru.LRU
 }
 
 type key struct{ space, session string }
 
-// views is what was shown of one session.
-type views struct {
+// shownViews is what was shown of one session.
+type shownViews struct {
 	latest   modelapi.Prompt // of any view since the last answer
 	asked    modelapi.Prompt // of the views that wait for an answer
 	waiting  int             // how many of those have none yet
@@ -35,17 +36,17 @@ type views struct {
 }
 
 // of returns the record of a session, or nil. The caller holds the lock.
-func (s *Shown) of(space, id string) *views {
+func (s *shownPrompts) of(space, id string) *shownViews {
 	if s.sessions == nil {
 		return nil
 	}
 	found, _ := s.sessions.Get(key{space, id})
-	v, _ := found.(*views)
+	v, _ := found.(*shownViews)
 	return v
 }
 
 // Note remembers a page that ends a conversation.
-func (s *Shown) Note(space, id string, page *session.ModelPage) {
+func (s *shownPrompts) Note(space, id string, page *session.ModelPage) {
 	prompt := modelapi.Prompt(page.Prompt)
 	if prompt == modelapi.Unrecorded {
 		return
@@ -54,7 +55,7 @@ func (s *Shown) Note(space, id string, page *session.ModelPage) {
 	defer s.mu.Unlock()
 	v := s.of(space, id)
 	if v == nil {
-		if v = new(views); s.sessions == nil {
+		if v = new(shownViews); s.sessions == nil {
 			s.sessions, _ = simplelru.NewLRU(maxSessions, nil) // it fails only for a size below 1
 		}
 		s.sessions.Add(key{space, id}, v)
@@ -83,7 +84,7 @@ func isAnswer(d session.Draft) bool { return modelapi.RoleFor(d.Role) == modelap
 
 // Mark returns the command with what its author was shown, if it appends an answer. An append that begins with a
 // question comes from a program that has added that question to the latest view.
-func (s *Shown) Mark(cmd session.Command) session.Command {
+func (s *shownPrompts) Mark(cmd session.Command) session.Command {
 	drafts := answering(&cmd)
 	if drafts == nil {
 		return cmd
@@ -106,7 +107,7 @@ func (s *Shown) Mark(cmd session.Command) session.Command {
 }
 
 // Stored notes that a command has been carried out.
-func (s *Shown) Stored(cmd *session.Command) {
+func (s *shownPrompts) Stored(cmd *session.Command) {
 	if answering(cmd) == nil {
 		return
 	}
