@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/node"
-	"github.com/causeway-sync/causeway/internal/node/recent"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
 )
@@ -56,7 +55,7 @@ func TestCrowdedListIsKeptInMemory(t *testing.T) {
 	if got := newest(t, n, 1000); !got["far"] || len(got) != 602 {
 		t.Errorf("%d sessions, that of another node among them: %t", len(got), got["far"])
 	}
-	for i := range recent.Spaces {
+	for i := range node.RecentSpaces {
 		n.FillRecent(t.Context(), fmt.Sprint("space-", i))
 	}
 	if n.KeepsRecent("default") || !n.KeepsRecent("space-0") {

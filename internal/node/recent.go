@@ -1,6 +1,4 @@
-// Package recent keeps the front of a crowded space's list of sessions in memory, so that listing the most recently
-// active sessions does not read them all. It wraps the store, to see every write.
-package recent
+package node
 
 import (
 	"context"
@@ -13,34 +11,37 @@ import (
 	"github.com/causeway-sync/causeway/internal/store"
 )
 
-// Spaces is of how many spaces a node keeps the front of the list by activity, some 200 KB each.
-const Spaces = 32
+// This file keeps the front of a crowded space's list of sessions in memory, so that listing the most recently
+// active sessions does not read them all. It wraps the store, to see every write.
 
-// Store is the node's store. For spaces with many active sessions that somebody lists, it keeps a
+// RecentSpaces is of how many spaces a node keeps the front of the list by activity, some 200 KB each.
+const RecentSpaces = 32
+
+// recentStore is the node's store. For spaces with many active sessions that somebody lists, it keeps a
 // [listing.Recent] and shows it every write. A node without such a space pays nothing.
-type Store struct {
+type recentStore struct {
 	*deleted.Store
 	wanted  chan string // spaces for RunFills
 	watches atomic.Bool // recents is not empty
 
-	mu      sync.Mutex // guards what follows, and each Front
-	recents []*Front   // the one that was listed last stands last
+	mu      sync.Mutex     // guards what follows, and each Front
+	recents []*recentFront // the one that was listed last stands last
 }
 
-// Front is what is kept of one space.
-type Front struct {
+// recentFront is what is kept of one space.
+type recentFront struct {
 	listing.Recent
 	space  string
 	filled bool
 }
 
-// Watch wraps a store. All writes must go through the result.
-func Watch(s *deleted.Store) *Store {
-	return &Store{Store: s, wanted: make(chan string)}
+// watchRecent wraps a store. All writes must go through the result.
+func watchRecent(s *deleted.Store) *recentStore {
+	return &recentStore{Store: s, wanted: make(chan string)}
 }
 
 // Update is [store.Store.Update].
-func (s *Store) Update(ctx context.Context, class store.Class, fn func(session.Tx) error) error {
+func (s *recentStore) Update(ctx context.Context, class store.Class, fn func(session.Tx) error) error {
 	return s.Store.Update(ctx, class, func(tx session.Tx) error {
 		if s.watches.Load() {
 			tx = &watchedTx{tx, s}
@@ -51,7 +52,7 @@ func (s *Store) Update(ctx context.Context, class store.Class, fn func(session.T
 
 type watchedTx struct {
 	session.Tx
-	store *Store
+	store *recentStore
 }
 
 // Put implements [session.Tx].
@@ -77,7 +78,7 @@ func (t *watchedTx) AvailableBuffer() []byte {
 }
 
 // take removes what is kept of a space and gives it, or nil. The caller has mu.
-func (s *Store) take(space string) *Front {
+func (s *recentStore) take(space string) *recentFront {
 	for i, r := range s.recents {
 		if r.space == space {
 			s.recents = append(s.recents[:i], s.recents[i+1:]...)
@@ -88,7 +89,7 @@ func (s *Store) take(space string) *Front {
 }
 
 // FrontOf gives what is kept of a space, nil if it is not filled. It is called before the snapshot of a list is taken.
-func (s *Store) FrontOf(space string) *Front {
+func (s *recentStore) FrontOf(space string) *recentFront {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	r := s.take(space)
@@ -102,7 +103,7 @@ func (s *Store) FrontOf(space string) *Front {
 }
 
 // CopyOf is called after the snapshot is taken, so that the copy knows all writes in it. r may be nil.
-func (s *Store) CopyOf(r *Front) listing.Recent {
+func (s *recentStore) CopyOf(r *recentFront) listing.Recent {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if r == nil || !r.filled {
@@ -112,7 +113,7 @@ func (s *Store) CopyOf(r *Front) listing.Recent {
 }
 
 // Want has the front of a list read, unless one is being read: a later list asks again.
-func (s *Store) Want(space string) {
+func (s *recentStore) Want(space string) {
 	select {
 	case s.wanted <- space:
 	default:
@@ -120,7 +121,7 @@ func (s *Store) Want(space string) {
 }
 
 // RunFills reads what lists want, until ctx ends. They do not do it themselves, as it waits for a commit.
-func (s *Store) RunFills(ctx context.Context) error {
+func (s *recentStore) RunFills(ctx context.Context) error {
 	for {
 		select {
 		case space := <-s.wanted:
@@ -132,11 +133,11 @@ func (s *Store) RunFills(ctx context.Context) error {
 }
 
 // Fill starts to watch a space anew. After an error lists go on without it, and ask again.
-func (s *Store) Fill(ctx context.Context, space string) {
-	r := &Front{space: space}
+func (s *recentStore) Fill(ctx context.Context, space string) {
+	r := &recentFront{space: space}
 	s.mu.Lock()
 	old := s.take(space)
-	if len(s.recents) == Spaces {
+	if len(s.recents) == RecentSpaces {
 		old = s.take(s.recents[0].space)
 	}
 	if old != nil {
