@@ -7,7 +7,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/node/degraded"
 	"github.com/causeway-sync/causeway/internal/node/largevalue"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/service"
@@ -52,7 +51,7 @@ type retentionReport struct {
 	view   func(func(session.Reader) error) error
 	commit func() uint64 // the number of the store's last commit
 	wall   func() time.Time
-	modes  *degraded.Modes
+	modes  *service.DegradedModes
 
 	forgotten atomic.Uint64                          // sessions, by this node since the start
 	late      atomic.Int64                           // writes that came to sessions which had been forgotten

@@ -5,13 +5,13 @@ import (
 	"testing"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/node/degraded"
+	"github.com/causeway-sync/causeway/internal/service"
 )
 
 // The mode origins_near_limit comes before a space is too wide for its checkpoints, and ends when no space is.
 func TestWideSpaceIsTold(t *testing.T) {
 	t.Parallel()
-	n := Node{modes: degraded.New(time.Now, slog.New(slog.DiscardHandler))}
+	n := Node{modes: service.NewDegradedModes(time.Now, slog.New(slog.DiscardHandler))}
 	for _, c := range []struct {
 		origins int
 		told    bool

@@ -1,6 +1,6 @@
 // Package console has the pages that each node shows to people. They use the API like any client.
 //
-// page/modes.json explains the degraded modes. It is generated from internal/node/degraded/modes.yaml.
+// page/modes.json explains the degraded modes. It is generated from internal/service/modes.yaml.
 package console
 
 import (

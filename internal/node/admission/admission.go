@@ -13,7 +13,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/node/degraded"
 	"github.com/causeway-sync/causeway/internal/refusal"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/run/process"
@@ -37,7 +36,7 @@ type Store interface {
 type Controller struct {
 	store        Store
 	reserveBytes uint64 // that are to stay free on the disk
-	modes        *degraded.Modes
+	modes        *service.DegradedModes
 	maxWait      time.Duration
 	memory       uint64 // that the process may take; 0: not known
 	budget       *limits.Budget
@@ -59,7 +58,7 @@ type Controller struct {
 }
 
 // New returns a controller that keeps reserveBytes free on the disk of s. It notices a shortage only while it runs.
-func New(c LimitsConfig, s Store, reserveBytes uint64, modes *degraded.Modes) *Controller {
+func New(c LimitsConfig, s Store, reserveBytes uint64, modes *service.DegradedModes) *Controller {
 	memory := uint64(c.Memory)
 	if memory == 0 {
 		memory = process.MemoryLimit()

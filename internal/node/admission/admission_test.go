@@ -9,7 +9,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/node/degraded"
 	"github.com/causeway-sync/causeway/internal/refusal"
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/service"
@@ -37,7 +36,7 @@ func openOnDisk(t *testing.T, limits LimitsConfig, free func() (uint64, error)) 
 			t.Error(err)
 		}
 	})
-	return New(limits, s, o.ReserveBytes, degraded.New(time.Now, slog.New(slog.DiscardHandler)))
+	return New(limits, s, o.ReserveBytes, service.NewDegradedModes(time.Now, slog.New(slog.DiscardHandler)))
 }
 
 func TestAdmissionLetsInWhoFits(t *testing.T) {

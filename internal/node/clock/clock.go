@@ -16,8 +16,8 @@ import (
 
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/clocksync/source"
-	"github.com/causeway-sync/causeway/internal/node/degraded"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/sync/timesync"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
@@ -33,7 +33,7 @@ type Options struct {
 	Core Requester
 	// Dropped counts a message of another node that could not be read.
 	Dropped func()
-	Modes   *degraded.Modes
+	Modes   *service.DegradedModes
 	Log     *slog.Logger
 }
 

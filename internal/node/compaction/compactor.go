@@ -23,7 +23,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/node/degraded"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/store"
@@ -56,7 +55,7 @@ type Options struct {
 	// Seen has damage repaired that an error names, and returns the error.
 	Seen  func(error) error
 	Wall  func() time.Time
-	Modes *degraded.Modes
+	Modes *service.DegradedModes
 	Log   *slog.Logger
 }
 

@@ -13,8 +13,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/node/degraded"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/files"
 	"github.com/causeway-sync/causeway/internal/store/keyring"
@@ -35,7 +35,7 @@ type Config struct {
 	Reserve uint64        // bytes that are to stay free on the disk
 	History time.Duration // see [filesync.Prefetch.History]
 	Volume  Volume
-	Modes   *degraded.Modes
+	Modes   *service.DegradedModes
 	Log     *slog.Logger
 	// ReadOnly reports whether the node may not write a space. It may be nil.
 	ReadOnly func(space string) bool

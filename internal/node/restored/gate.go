@@ -17,9 +17,9 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/node/degraded"
 	"github.com/causeway-sync/causeway/internal/refusal"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/completeness"
 	"github.com/causeway-sync/causeway/protocol"
@@ -53,7 +53,7 @@ type Config struct {
 	Carries func(space string) bool // now, perhaps for a guest
 	Always  func(space string) bool // the configuration names the space
 	Update  func(context.Context, func(session.Tx) error) error
-	Modes   *degraded.Modes
+	Modes   *service.DegradedModes
 	Log     *slog.Logger
 }
 

@@ -25,7 +25,7 @@ import (
 const (
 	codesFile  = "internal/api/httpapi/problem/codes.yaml"
 	openAIFile = "internal/api/openaiapi/codes.yaml"
-	modesFile  = "internal/node/degraded/modes.yaml"
+	modesFile  = "internal/service/modes.yaml"
 )
 
 type openAICode struct {

@@ -1,6 +1,4 @@
-// Package degraded keeps the list of degraded modes that a node shows in its status, such as disk_low or clock_offset.
-// Each part of the node puts its own modes in force and takes them out again.
-package degraded
+package service
 
 import (
 	"fmt"
@@ -8,25 +6,28 @@ import (
 	"slices"
 	"sync"
 	"time"
-
-	"github.com/causeway-sync/causeway/internal/service"
 )
 
-// Modes are the degraded modes in force. A mode's name is stable; its detail is for people.
-type Modes struct {
+// This file keeps the list of degraded modes that a node shows in its status, such as disk_low or clock_offset.
+// Each part of the node puts its own modes in force and takes them out again.
+
+// DegradedModes are the degraded modes in force. A mode's name is stable; its detail is for people.
+type DegradedModes struct {
 	now func() time.Time
 	log *slog.Logger
 
 	mu   sync.Mutex // guards list
-	list []service.Degradation
+	list []Degradation
 }
 
-// New returns an empty list, which dates its modes by now.
-func New(now func() time.Time, log *slog.Logger) *Modes { return &Modes{now: now, log: log} }
+// NewDegradedModes returns an empty list, which dates its modes by now.
+func NewDegradedModes(now func() time.Time, log *slog.Logger) *DegradedModes {
+	return &DegradedModes{now: now, log: log}
+}
 
 // Set puts a mode in force or updates its detail; it keeps the first time. It
 // reports whether the mode is new.
-func (m *Modes) Set(name, detail string) bool {
+func (m *DegradedModes) Set(name, detail string) bool {
 	at := m.now()
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -36,28 +37,28 @@ func (m *Modes) Set(name, detail string) bool {
 			return false
 		}
 	}
-	m.list = append(m.list, service.Degradation{Name: name, Since: at.UTC(), Detail: detail})
+	m.list = append(m.list, Degradation{Name: name, Since: at.UTC(), Detail: detail})
 	return true
 }
 
 // Clear takes a mode out of force. It reports whether it was.
-func (m *Modes) Clear(name string) bool {
+func (m *DegradedModes) Clear(name string) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	before := len(m.list)
-	m.list = slices.DeleteFunc(m.list, func(d service.Degradation) bool { return d.Name == name })
+	m.list = slices.DeleteFunc(m.list, func(d Degradation) bool { return d.Name == name })
 	return len(m.list) < before
 }
 
 // All returns the modes in force, oldest first.
-func (m *Modes) All() []service.Degradation {
+func (m *DegradedModes) All() []Degradation {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return append([]service.Degradation{}, m.list...)
+	return append([]Degradation{}, m.list...)
 }
 
 // Note puts a mode in force or takes it out of force, and logs the change. detail is a format for args.
-func (m *Modes) Note(name string, on bool, detail string, args ...any) {
+func (m *DegradedModes) Note(name string, on bool, detail string, args ...any) {
 	if !on {
 		if m.Clear(name) {
 			m.log.Info("no longer degraded", slog.String("mode", name))
