@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/causeway-sync/causeway/internal/store/trial"
+	"github.com/causeway-sync/causeway/internal/store/disk"
 )
 
 // contentsOf gives all files and directories below dir.
@@ -98,7 +98,7 @@ func TestCheckBesideRunningNode(t *testing.T) {
 // A supervisor must not start an unfit build again and again.
 func TestUnfitBuildExitsWithStatus2(t *testing.T) {
 	t.Parallel()
-	failing := trial.Trial{Modules: "a module", Run: func(string) error { return errors.New("another format") }}
+	failing := disk.Trial{Modules: "a module", Run: func(string) error { return errors.New("another format") }}
 	var said strings.Builder
 	if code := exitCode(t.Context(), failing.Check(t.TempDir()), &said); code != 2 || !strings.Contains(said.String(), "another format") {
 		t.Errorf("status %d, %q; want 2 and the reason", code, &said)

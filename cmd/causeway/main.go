@@ -20,8 +20,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/front"
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/store"
+	"github.com/causeway-sync/causeway/internal/store/disk"
 	"github.com/causeway-sync/causeway/internal/store/inventory"
-	"github.com/causeway-sync/causeway/internal/store/trial"
 	"github.com/causeway-sync/causeway/internal/sync/origins"
 )
 
@@ -108,7 +108,7 @@ func exitCode(ctx context.Context, err error, stderr io.Writer) int {
 			fmt.Fprintln(stderr, "causeway: see", plain(p.Docs))
 		}
 	}
-	if _, ok := errors.AsType[usageError](err); ok || errors.Is(err, trial.ErrUnfit) {
+	if _, ok := errors.AsType[usageError](err); ok || errors.Is(err, disk.ErrUnfit) {
 		return exitUsage
 	}
 	if _, ok := errors.AsType[*config.FieldError](err); ok || errors.Is(err, origins.ErrWrongNode) || errors.Is(err, inventory.ErrOrdered) || errors.Is(err, store.ErrKey) ||

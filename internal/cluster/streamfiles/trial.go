@@ -16,14 +16,14 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/causeway-sync/causeway/internal/store/disk"
 	"github.com/causeway-sync/causeway/internal/store/keyring"
-	"github.com/causeway-sync/causeway/internal/store/trial"
 )
 
-var buildTrial = trial.Trial{Modules: "nats-server " + server.VERSION, Run: tryServer}
+var buildTrial = disk.Trial{Modules: "nats-server " + server.VERSION, Run: tryServer}
 
-// CheckBuild returns [trial.ErrUnfit] if this package cannot encrypt and compact the logs of this build's NATS server.
-// See [trial.Trial.Check].
+// CheckBuild returns [disk.ErrUnfit] if this package cannot encrypt and compact the logs of this build's NATS server.
+// See [disk.Trial.Check].
 func CheckBuild(ownDir string) error { return buildTrial.Check(ownDir) }
 
 const (

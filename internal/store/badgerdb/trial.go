@@ -11,12 +11,12 @@ import (
 	badger "github.com/dgraph-io/badger/v4"
 	"github.com/dgraph-io/ristretto/v2/z"
 
-	"github.com/causeway-sync/causeway/internal/store/trial"
+	"github.com/causeway-sync/causeway/internal/store/disk"
 )
 
-var buildTrial = trial.Trial{Modules: "Badger, ristretto and golang.org/x/sys", Run: tryWorkarounds}
+var buildTrial = disk.Trial{Modules: "Badger, ristretto and golang.org/x/sys", Run: tryWorkarounds}
 
-// CheckBuild returns [trial.ErrUnfit] if the workarounds do not take effect in this build. See [trial.Trial.Check].
+// CheckBuild returns [disk.ErrUnfit] if the workarounds do not take effect in this build. See [disk.Trial.Check].
 func CheckBuild(ownDir string) error { return buildTrial.Check(ownDir) }
 
 // The only record of the scratch database. Its value is long enough for the value log.

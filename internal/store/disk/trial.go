@@ -1,6 +1,4 @@
-// Package trial runs the trials that decide whether a build can work with its versions of Badger and nats-server.
-// A trial uses the private parts of such a module on scratch data, before the node uses them on real data.
-package trial
+package disk
 
 import (
 	"context"
@@ -13,9 +11,10 @@ import (
 	"sync"
 	"syscall"
 	"time"
-
-	"github.com/causeway-sync/causeway/internal/store/disk"
 )
+
+// This file runs the trials that decide whether a build can work with its versions of Badger and nats-server.
+// A trial uses the private parts of such a module on scratch data, before the node uses them on real data.
 
 // ErrUnfit says that a module of this build does not behave as causeway needs. Starting again does not help.
 var ErrUnfit = errors.New("this build cannot store data safely")
@@ -70,7 +69,7 @@ func (t *Trial) checkIn(places ...string) error {
 
 // runIn runs the trial below a directory. conclusive is false if the machine has caused the error.
 func (t *Trial) runIn(place string) (conclusive bool, err error) {
-	if free, err := disk.FreeBytes(place); err == nil && free < scratchBytes {
+	if free, err := FreeBytes(place); err == nil && free < scratchBytes {
 		return false, fmt.Errorf("%s: %w", place, syscall.ENOSPC)
 	}
 	removeStale(place, time.Now())
@@ -88,7 +87,7 @@ func (t *Trial) runIn(place string) (conclusive bool, err error) {
 	if err = t.Run(dir); err == nil {
 		return false, nil
 	}
-	_, refused := errors.AsType[*disk.RefusedError](disk.Refused(dir, err))
+	_, refused := errors.AsType[*RefusedError](Refused(dir, err))
 	return !refused && !errors.Is(err, context.DeadlineExceeded), err
 }
 
