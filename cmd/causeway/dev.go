@@ -24,7 +24,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
-	"github.com/causeway-sync/causeway/internal/tool/launch/ports"
+	"github.com/causeway-sync/causeway/internal/tool/launch"
 )
 
 // devOptions are the flags of causeway dev.
@@ -143,7 +143,7 @@ func runDev(ctx context.Context, args []string, std streams) error {
 	if err != nil {
 		return err
 	}
-	var reserved ports.Set
+	var reserved launch.PortSet
 	if o.base == 0 {
 		if o.base, err = reserved.Base(devHost, o.offsets()...); err != nil {
 			return err

@@ -15,7 +15,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/store/inventory"
 	"github.com/causeway-sync/causeway/internal/tool/aged"
 	"github.com/causeway-sync/causeway/internal/tool/launch"
-	"github.com/causeway-sync/causeway/internal/tool/launch/ports"
 	"github.com/causeway-sync/causeway/protocol/replica"
 )
 
@@ -35,7 +34,7 @@ func measureAgedBackup(ctx context.Context, b *bench) error {
 			return nil, err
 		}
 		defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-		api, err := b.ports.Address(ports.Loopback)
+		api, err := b.ports.Address(launch.Loopback)
 		if err != nil {
 			return nil, err
 		}

@@ -14,7 +14,6 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/tool/launch"
-	"github.com/causeway-sync/causeway/internal/tool/launch/ports"
 )
 
 // bench is one run of the program.
@@ -35,7 +34,7 @@ type bench struct {
 	couchdb string // the command of CouchDB
 	nats    string // the command of nats-server
 
-	ports   ports.Set
+	ports   launch.PortSet
 	started atomic.Int64 // servers so far
 }
 
