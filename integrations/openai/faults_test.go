@@ -21,7 +21,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/modelserver/scripted"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 	"github.com/causeway-sync/causeway/internal/testing/need"
-	"github.com/causeway-sync/causeway/internal/testing/seedtest"
 )
 
 const (
@@ -191,7 +190,7 @@ func TestManyTurnsUnderFaults(t *testing.T) {
 }
 
 func turnsUnderFaults(t *testing.T, turns int) (completed int) {
-	seed := seedtest.Seed(t)
+	seed := need.Seed(t)
 	model, file := &faultyModel{seed: seed}, filepath.Join(t.TempDir(), "edge.yaml")
 	text := fmt.Appendf(nil, `models:
   faulty:

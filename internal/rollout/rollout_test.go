@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/testing/seedtest"
+	"github.com/causeway-sync/causeway/internal/testing/need"
 )
 
 const name = "default/rollout:prompt"
@@ -285,7 +285,7 @@ func (f *fleet) spreadWithout(away *site, id string) {
 // more edges refuse than the plan allows goes back, and one that all like is complete in the end.
 func TestDrawn(t *testing.T) {
 	t.Parallel()
-	seed := seedtest.Seed(t)
+	seed := need.Seed(t)
 	for i := range uint64(300) {
 		rng := rand.New(rand.NewPCG(seed, i))
 		f := newFleet(t, 1+rng.IntN(40))

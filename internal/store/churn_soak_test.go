@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/testing/seedtest"
+	"github.com/causeway-sync/causeway/internal/testing/need"
 )
 
 // churn writes, overwrites, deletes and writes again at random, and knows what the store must hold.
@@ -71,7 +71,7 @@ func (c *churn) compare(t *testing.T, r session.Reader) error {
 
 // The store holds what was written last, while Badger compacts and the collector runs without a pause.
 func TestSoakChurn(t *testing.T) {
-	c := &churn{random: rand.New(rand.NewPCG(seedtest.Seed(t), 1)), want: map[uint64]uint64{}}
+	c := &churn{random: rand.New(rand.NewPCG(need.Seed(t), 1)), want: map[uint64]uint64{}}
 	o := options(t)
 	o.CollectEvery = 100 * time.Millisecond
 	r := start(t, o)

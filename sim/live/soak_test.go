@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/testing/need"
-	"github.com/causeway-sync/causeway/internal/testing/seedtest"
 	"github.com/causeway-sync/causeway/sim/generate"
 	"github.com/causeway-sync/causeway/sim/live"
 )
@@ -17,7 +16,7 @@ import (
 // after the other, for ten minutes or CAUSEWAY_SOAK_FOR. RAPID_SEED names the first seed.
 func TestSoakLive(t *testing.T) {
 	until := need.SoakEnd(t)
-	for seed := seedtest.Seed(t); time.Now().Before(until); seed++ {
+	for seed := need.Seed(t); time.Now().Before(until); seed++ {
 		if !t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) { soak(t, seed) }) {
 			return
 		}

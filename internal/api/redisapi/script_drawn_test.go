@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/causeway-sync/causeway/internal/testing/seedtest"
+	"github.com/causeway-sync/causeway/internal/testing/need"
 )
 
 // luaFrame runs a drawn program, which replaces PROGRAM, and returns what the program logged. Every function and
@@ -138,7 +138,7 @@ func TestDrawnScriptsLikeRedis(t *testing.T) {
 	if err != nil {
 		t.Fatalf("CAUSEWAY_LUA_PROGRAMS: %v", err)
 	}
-	first := seedtest.Seed(t)
+	first := need.Seed(t)
 	ours, theirs := scriptPeers(t)
 	var differences []string
 	for i := range count {

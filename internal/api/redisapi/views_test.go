@@ -11,7 +11,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/sync/writes"
-	"github.com/causeway-sync/causeway/internal/testing/seedtest"
+	"github.com/causeway-sync/causeway/internal/testing/need"
 )
 
 // sight is what commands go by in what is held of a session.
@@ -34,7 +34,7 @@ func (h *held) sight() string {
 // What is remembered of a session is what the session shows, whatever was written.
 func TestViewsAreWhatSessionsShow(t *testing.T) {
 	t.Parallel()
-	seed := seedtest.Seed(t)
+	seed := need.Seed(t)
 	rng := rand.New(rand.NewPCG(seed, 1))
 	m := newMemory(t)
 	var known viewCache

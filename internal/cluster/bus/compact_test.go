@@ -17,7 +17,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/store/keyring"
-	"github.com/causeway-sync/causeway/internal/testing/seedtest"
+	"github.com/causeway-sync/causeway/internal/testing/need"
 	"github.com/causeway-sync/causeway/internal/testing/streamtest"
 )
 
@@ -212,7 +212,7 @@ func TestCompactKilled(t *testing.T) {
 	if n, err := strconv.Atoi(os.Getenv("CAUSEWAY_KILLS")); err == nil {
 		rounds, sizes = n, []int{1, 3}
 	}
-	rng := seedtest.Rand(t)
+	rng := need.Rand(t)
 	for _, nodes := range sizes {
 		s := killState{dir: t.TempDir(), addrs: strings.Join(freeAddresses(t, nodes), " ")}
 		for round := range rounds {
@@ -325,7 +325,7 @@ func (s killState) work(t *testing.T) {
 			}
 		}()
 	}
-	rng := seedtest.Rand(t)
+	rng := need.Rand(t)
 	for {
 		fmt.Println("acked", put(t, buses[0], strings.Repeat("forget me", 1+rng.IntN(2000))))
 	}

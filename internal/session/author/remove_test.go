@@ -15,7 +15,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session/merge"
 	"github.com/causeway-sync/causeway/internal/session/transfer"
 	"github.com/causeway-sync/causeway/internal/session/views"
-	"github.com/causeway-sync/causeway/internal/testing/seedtest"
+	"github.com/causeway-sync/causeway/internal/testing/need"
 )
 
 // mixer sends every kind of write to one session at three replicas.
@@ -128,7 +128,7 @@ func allViews(r *enginetest.Replica) (all []string) {
 }
 
 func TestRemovalsMergeInAnyOrder(t *testing.T) {
-	first := seedtest.Seed(t)
+	first := need.Seed(t)
 	for seed := first; seed < first+150 && !t.Failed(); seed++ {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			a, b, c := enginetest.Indexed(t)

@@ -13,7 +13,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/session/enginetest"
 	"github.com/causeway-sync/causeway/internal/session/texts"
 	"github.com/causeway-sync/causeway/internal/testing/need"
-	"github.com/causeway-sync/causeway/internal/testing/seedtest"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -117,7 +116,7 @@ func editingMornings(t *testing.T, seed uint64, checkpoints bool) (shown string,
 func TestNarrowEditsChangeNothing(t *testing.T) {
 	t.Parallel()
 	need.Full(t)
-	for _, seed := range []uint64{0, seedtest.Seed(t)} {
+	for _, seed := range []uint64{0, need.Seed(t)} {
 		want, all := editingMornings(t, seed, false)
 		if got, some := editingMornings(t, seed, true); got != want || some > all/2 {
 			t.Errorf("seed %d: with %d of %d origins listed the text is\n%s\nwant\n%s", seed, some, all, got, want)

@@ -16,7 +16,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/store/journal"
 	"github.com/causeway-sync/causeway/internal/store/kv"
-	"github.com/causeway-sync/causeway/internal/testing/seedtest"
+	"github.com/causeway-sync/causeway/internal/testing/need"
 )
 
 var errPower = errors.New("the power is cut")
@@ -158,7 +158,7 @@ func cuts(t *testing.T) uint64 {
 // it is cut again and again.
 func TestPowerCut(t *testing.T) {
 	t.Parallel()
-	first := seedtest.Seed(t)
+	first := need.Seed(t)
 	for seed, end := first, first+cuts(t); seed < end; seed++ {
 		m := newMachine(seed)
 		for range 6 {
@@ -173,7 +173,7 @@ func TestPowerCut(t *testing.T) {
 // missed: by the number that Read gives, or as they are the last ones.
 func TestBitFlip(t *testing.T) {
 	t.Parallel()
-	first := seedtest.Seed(t)
+	first := need.Seed(t)
 	for seed, end := first, first+cuts(t); seed < end; seed++ {
 		m := newMachine(seed)
 		m.open()

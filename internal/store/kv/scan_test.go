@@ -11,7 +11,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/kv"
-	"github.com/causeway-sync/causeway/internal/testing/seedtest"
+	"github.com/causeway-sync/causeway/internal/testing/need"
 )
 
 // counted is a base that counts the entries that its scans give.
@@ -55,7 +55,7 @@ func first(t *testing.T, scan iter.Seq2[session.Entry, error], most int) (list [
 func TestScansOverLongRunsOfWrites(t *testing.T) {
 	t.Parallel()
 	const keys = 400
-	begin := seedtest.Seed(t)
+	begin := need.Seed(t)
 	for seed := begin; seed < begin+40; seed++ {
 		random := rand.New(rand.NewPCG(seed, 1))
 		base, model := kv.NewBatch(nothing{}, 64), map[string]string{}

@@ -20,7 +20,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/store/readcache"
-	"github.com/causeway-sync/causeway/internal/testing/seedtest"
+	"github.com/causeway-sync/causeway/internal/testing/need"
 )
 
 // Whatever has happened to a session, a read with the cache returns the same bytes as a read without.
@@ -28,7 +28,7 @@ func TestCachedAnswersEqualUncached(t *testing.T) {
 	t.Parallel()
 	histories, err := strconv.ParseUint(cmp.Or(os.Getenv("CAUSEWAY_HISTORIES"), "14"), 10, 64)
 	must(t, err)
-	first, seen := seedtest.Seed(t), map[string]int{}
+	first, seen := need.Seed(t), map[string]int{}
 	wanted := []string{"overtaken", "open call", "attachment", "shortened", "allowance spent", "file away", "history away"}
 	for _, e := range slices.Concat(writes(), repairs()) {
 		wanted = append(wanted, e.name)
@@ -138,7 +138,7 @@ func (d realDisk) Update(do func(session.Tx) error) error {
 // Readers share results while two writers commit, and while the cache changes its size.
 func TestReadersBesideWriters(t *testing.T) {
 	t.Parallel()
-	seed, disk := seedtest.Seed(t), newRealDisk(t)
+	seed, disk := need.Seed(t), newRealDisk(t)
 	here, editor := newSite(t, "a", disk), newSite(t, "e", disk)
 	h := newHistory(dice{rand.New(rand.NewPCG(seed, 0))}, here, newSite(t, "b", newMemDisk(0)))
 	var others sync.WaitGroup

@@ -14,7 +14,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/readcache"
-	"github.com/causeway-sync/causeway/internal/testing/seedtest"
+	"github.com/causeway-sync/causeway/internal/testing/need"
 )
 
 func scanned(scan iter.Seq2[session.Entry, error]) (all []string) {
@@ -27,7 +27,7 @@ func scanned(scan iter.Seq2[session.Entry, error]) (all []string) {
 // Records, names and contexts are those of the reader's snapshot, whatever is written and whatever is evicted.
 func TestReadersAgainstTheStore(t *testing.T) {
 	t.Parallel()
-	d := dice{rand.New(rand.NewPCG(seedtest.Seed(t), 0))}
+	d := dice{rand.New(rand.NewPCG(need.Seed(t), 0))}
 	drawKey := func() []byte {
 		return []byte(pick(d, "s/a\x00x\x00", "s/a\x00x\x00", "s/a\x00y\x00", "i/a\x00", "n/") +
 			pick(d, "r", "r", "m", "i", "j", "k", "l", "x") + pick(d, "", "/a", "/b") + pick(d, "", "/a", "/b"))

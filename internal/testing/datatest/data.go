@@ -1,5 +1,5 @@
 // Package datatest gives tests files of conversations and of editing traces. The files are recordings if CAUSEWAY_DATA
-// names a directory. Otherwise the files are generated from the seed of [seedtest.Seed].
+// names a directory. Otherwise the files are generated from the seed of [need.Seed].
 package datatest
 
 import (
@@ -13,7 +13,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/causeway-sync/causeway/internal/testing/seedtest"
+	"github.com/causeway-sync/causeway/internal/testing/need"
 )
 
 const variable = "CAUSEWAY_DATA"
@@ -30,7 +30,7 @@ func Conversations(t testing.TB, prefix string) []string {
 	if Recorded() {
 		return recordings(t, "conversations", prefix+"*.jsonl.gz")
 	}
-	rng := seedtest.Rand(t)
+	rng := need.Rand(t)
 	lines := make([]object, 24)
 	for i := range lines {
 		lines[i] = conversation(rng, i)
@@ -52,7 +52,7 @@ func SequentialTraces(t testing.TB) []Trace {
 	if Recorded() {
 		return []Trace{recordedTrace(t, "automerge-paper"), recordedTrace(t, "rustcode"), recordedTrace(t, "sveltecomponent")}
 	}
-	return []Trace{{Name: "generated-sequential", Path: write(t, "trace.json.gz", sequential(seedtest.Rand(t)))}}
+	return []Trace{{Name: "generated-sequential", Path: write(t, "trace.json.gz", sequential(need.Rand(t)))}}
 }
 
 // ConcurrentTrace returns a trace whose authors type at the same time.
@@ -63,7 +63,7 @@ func ConcurrentTrace(t testing.TB) Trace {
 		trace.Events, trace.Chars = 26078, 21362
 		return trace
 	}
-	content, events, chars := concurrent(seedtest.Rand(t))
+	content, events, chars := concurrent(need.Rand(t))
 	return Trace{Name: "generated-concurrent", Path: write(t, "trace.json.gz", content), Events: events, Chars: chars}
 }
 

@@ -10,8 +10,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/node/compaction"
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/testing/need"
 	"github.com/causeway-sync/causeway/internal/testing/porttest"
-	"github.com/causeway-sync/causeway/internal/testing/seedtest"
 	"github.com/causeway-sync/causeway/internal/testing/storetest"
 )
 
@@ -30,7 +30,7 @@ func TestCompactionSurvivesKillsUnderWrites(t *testing.T) {
 	edge.Config.Privacy = privacy
 	edge.Start()
 	kept, erased := confide(t, edge.URL(), "bob"), []string{}
-	rng := seedtest.Rand(t)
+	rng := need.Rand(t)
 	for round := 0; kills > 0; round++ {
 		id := "ann-" + strconv.Itoa(round)
 		texts := confide(t, edge.URL(), id)

@@ -14,9 +14,9 @@ import (
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/testing/need"
 	"github.com/causeway-sync/causeway/internal/testing/porttest"
 	"github.com/causeway-sync/causeway/internal/testing/releases"
-	"github.com/causeway-sync/causeway/internal/testing/seedtest"
 	"github.com/causeway-sync/causeway/internal/testing/storetest"
 )
 
@@ -97,7 +97,7 @@ func TestErasureLeavesNothingOnAnyDisk(t *testing.T) {
 			}
 			restart(away, []string{"nats://" + porttest.Address(t)})
 			e2etest.Call(t, "DELETE", here.URL()+e2etest.Sessions+"/ann", nil, 200, nil)
-			rng := seedtest.Rand(t)
+			rng := need.Rand(t)
 			late, asked := confide(t, away.URL(), "ann"), time.Now()
 			for left := []*e2etest.Process{here, f.Cores[0]}; len(left) > 0 && time.Since(asked) < 10*time.Second; {
 				left = slices.DeleteFunc(left, func(p *e2etest.Process) bool {
@@ -156,7 +156,7 @@ func TestConversionSurvivesKills(t *testing.T) {
 				API: porttest.Address(t), NATS: porttest.Address(t)})
 			texts := []string{"Where is parcel 17", "one wrote 17", "9007199254740993"}
 			awaitOnDisk(t, p, "", texts, true)
-			rng := rand.New(rand.NewPCG(seedtest.Seed(t), uint64(round)))
+			rng := rand.New(rand.NewPCG(need.Seed(t), uint64(round)))
 			for _, keys := range []string{storeKey, nextStoreKey + "\n" + storeKey} {
 				p.Config.Privacy.StoreKey = keyFile(t, keys)
 				p.Start()

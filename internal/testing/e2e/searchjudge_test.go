@@ -20,7 +20,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/testing/nodetest"
 	"github.com/causeway-sync/causeway/internal/testing/porttest"
 	"github.com/causeway-sync/causeway/internal/testing/releases"
-	"github.com/causeway-sync/causeway/internal/testing/seedtest"
 	"github.com/causeway-sync/causeway/internal/testing/storetest"
 	"github.com/causeway-sync/causeway/protocol"
 )
@@ -44,7 +43,7 @@ func shout(t *testing.T, node, id string) (folded string) {
 // judgeSearch has judge/search.py compare the search of each node with its export.
 func judgeSearch(t *testing.T, binary, when string, nodes ...string) {
 	t.Helper()
-	seed := fmt.Sprint(seedtest.Seed(t), " ", when)
+	seed := fmt.Sprint(need.Seed(t), " ", when)
 	cmd := exec.CommandContext(t.Context(), need.Tool(t, "python3"), append([]string{"-B", "-m", "judge.search", "--seed", seed, binary}, nodes...)...)
 	cmd.Dir = need.Repository(t)
 	out, err := cmd.CombinedOutput()
@@ -110,7 +109,7 @@ func (w talker) revise(node, id, prefix string) {
 //test:norace runs many searches
 func TestSearchAgreesWithTheExport(t *testing.T) {
 	t.Parallel()
-	binary, f, w := nodetest.Binary(t), e2etest.NewFleet(t, 1, 2), talker{t, rand.New(rand.NewPCG(seedtest.Seed(t), 2))}
+	binary, f, w := nodetest.Binary(t), e2etest.NewFleet(t, 1, 2), talker{t, rand.New(rand.NewPCG(need.Seed(t), 2))}
 	hub, till, plain := f.Cores[0], f.Edges[0], f.Edges[1]
 	restart := func(p *e2etest.Process, core ...string) {
 		p.Kill()

@@ -18,7 +18,7 @@ import (
 	"github.com/causeway-sync/causeway/client"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
-	"github.com/causeway-sync/causeway/internal/testing/seedtest"
+	"github.com/causeway-sync/causeway/internal/testing/need"
 )
 
 type object = map[string]any
@@ -104,7 +104,7 @@ func TestHistoryEqualsFreshRead(t *testing.T) {
 	c := e2etest.NewCluster(t, 2)
 	here, there := c.Sites[0], c.Sites[1]
 	via := newCounter(t, here.URL)
-	random := rand.New(rand.NewPCG(seedtest.Seed(t), 0))
+	random := rand.New(rand.NewPCG(need.Seed(t), 0))
 	for step := range 120 {
 		switch step % 60 {
 		case 20:

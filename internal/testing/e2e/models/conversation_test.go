@@ -20,7 +20,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
-	"github.com/causeway-sync/causeway/internal/testing/seedtest"
+	"github.com/causeway-sync/causeway/internal/testing/need"
 )
 
 // talk is a conversation of an agent that runs the loop of docs/develop/models.md.
@@ -203,7 +203,7 @@ func number(t *testing.T, variable string, usual uint64) uint64 {
 // moving window.
 func TestNoRequestIsRefused(t *testing.T) {
 	t.Parallel()
-	count, seed := number(t, "CAUSEWAY_TALKS", 4), seedtest.Seed(t)
+	count, seed := number(t, "CAUSEWAY_TALKS", 4), need.Seed(t)
 	t.Logf("%d conversations for each API, from the seed %d", count, seed)
 	c := e2etest.NewCluster(t, 2)
 	var talks []*drawnTalk

@@ -14,7 +14,7 @@ import (
 	"github.com/causeway-sync/causeway/client"
 	"github.com/causeway-sync/causeway/edge"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
-	"github.com/causeway-sync/causeway/internal/testing/seedtest"
+	"github.com/causeway-sync/causeway/internal/testing/need"
 )
 
 // sent is a file that a client stores, and goes on storing until it is acknowledged.
@@ -98,7 +98,7 @@ func TestFilesOutliveKills(t *testing.T) {
 	f := e2etest.NewFleet(t, 1, 2)
 	e2etest.Call(t, "POST", f.Edges[0].URL()+e2etest.Sessions, map[string]any{"id": "s"}, 201, nil)
 	f.Converge()
-	seed := seedtest.Seed(t)
+	seed := need.Seed(t)
 	rng := rand.New(rand.NewPCG(seed, 1))
 	dies := make(chan *e2etest.Process)
 	go func() {

@@ -1,5 +1,4 @@
-// Package seedtest gives randomized tests their seed.
-package seedtest
+package need
 
 import (
 	"math/rand/v2"
@@ -8,6 +7,8 @@ import (
 	"testing"
 	"time"
 )
+
+// This file gives randomized tests their seed.
 
 // Seed logs and returns the seed of a test. It is RAPID_SEED, as for the property tests, so that
 // `make test` draws the same cases each time. Without that variable it comes from the clock.
