@@ -1,4 +1,4 @@
-package queue
+package sim
 
 import (
 	"math/rand/v2"
@@ -11,13 +11,13 @@ import (
 func TestQueueOrder(t *testing.T) {
 	t.Parallel()
 	rng := rand.New(rand.NewPCG(1, 1))
-	var q Queue
-	var last Item
+	var q stepQueue
+	var last queueItem
 	left, serial := 0, uint64(0)
 	for range 5000 {
 		if left == 0 || rng.IntN(5) > 1 {
 			serial++
-			q.Push(Item{At: last.At + time.Duration(rng.IntN(20)), Serial: serial})
+			q.Push(queueItem{At: last.At + time.Duration(rng.IntN(20)), Serial: serial})
 			left++
 			continue
 		}

@@ -1,24 +1,25 @@
-// Package queue orders the pending steps of a simulation by virtual time.
-package queue
+package sim
 
 import "time"
 
-// Item is something that happens at a moment of virtual time.
-type Item struct {
+// This file orders the pending steps of a simulation by virtual time.
+
+// queueItem is something that happens at a moment of virtual time.
+type queueItem struct {
 	At     time.Duration
 	Serial uint64 // breaks ties: first come, first served
 	Do     func()
 }
 
-// Queue is a binary heap of events, the earliest first.
-type Queue []Item
+// stepQueue is a binary heap of events, the earliest first.
+type stepQueue []queueItem
 
-func (q Queue) less(i, j int) bool {
+func (q stepQueue) less(i, j int) bool {
 	return q[i].At < q[j].At || q[i].At == q[j].At && q[i].Serial < q[j].Serial
 }
 
 // Push adds an event.
-func (q *Queue) Push(e Item) {
+func (q *stepQueue) Push(e queueItem) {
 	h := append(*q, e)
 	i := len(h) - 1
 	for i > 0 {
@@ -33,10 +34,10 @@ func (q *Queue) Push(e Item) {
 }
 
 // Pop takes the earliest event; there must be one.
-func (q *Queue) Pop() Item {
+func (q *stepQueue) Pop() queueItem {
 	h := *q
 	first, last := h[0], len(h)-1
-	h[0], h[last] = h[last], Item{}
+	h[0], h[last] = h[last], queueItem{}
 	h = h[:last]
 	for i := 0; ; {
 		next := 2*i + 1
