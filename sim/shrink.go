@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/sim/check"
-	"github.com/causeway-sync/causeway/sim/internal/shrink"
 	"github.com/causeway-sync/causeway/sim/plan"
 )
 
@@ -16,7 +15,7 @@ import (
 func Shrink(failed *Result, runs int, stop func() bool) *Result {
 	best := failed
 	same := func(v check.Violation) bool { return failed.Failed() && v.Check == failed.Problems[0].Check }
-	shrink.Minimize(failed.Plan, failed.Seed, runs, func(p *plan.Plan) (fails, stopped bool) {
+	minimizePlan(failed.Plan, failed.Seed, runs, func(p *plan.Plan) (fails, stopped bool) {
 		r, err := Run(p, failed.Seed, Options{Stop: stop})
 		if fails = err == nil && slices.ContainsFunc(r.Problems, same); fails {
 			best = r

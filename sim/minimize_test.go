@@ -1,4 +1,4 @@
-package shrink
+package sim
 
 import (
 	"slices"
@@ -23,7 +23,7 @@ func largePlan() *plan.Plan {
 func TestOnlyTheCauseAndTheCoreRemain(t *testing.T) {
 	t.Parallel()
 	best := largePlan()
-	Minimize(best, 1, 1000, func(p *plan.Plan) (fails, stop bool) {
+	minimizePlan(best, 1, 1000, func(p *plan.Plan) (fails, stop bool) {
 		if fails = slices.ContainsFunc(p.Faults, func(f plan.Fault) bool { return f.Kind == plan.Wipe }); fails {
 			best = p
 		}
@@ -38,7 +38,7 @@ func TestSearchEnds(t *testing.T) {
 	t.Parallel()
 	for _, stopAt := range []int{3, 100} {
 		runs := 0
-		Minimize(largePlan(), 1, 5, func(*plan.Plan) (fails, stop bool) {
+		minimizePlan(largePlan(), 1, 5, func(*plan.Plan) (fails, stop bool) {
 			runs++
 			return true, runs == stopAt
 		})

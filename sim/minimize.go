@@ -1,8 +1,4 @@
-// Package shrink reduces a failing plan to a small one that still fails.
-//
-// Source: Zeller and Hildebrandt, Simplifying and Isolating Failure-Inducing Input, IEEE TSE 2002 (delta debugging).
-// Differs: chunks are only removed, never kept alone.
-package shrink
+package sim
 
 import (
 	"cmp"
@@ -12,9 +8,14 @@ import (
 	"github.com/causeway-sync/causeway/sim/plan"
 )
 
-// Minimize removes faults, nodes, calls and time from a failing plan. It passes at most runs candidates to test, which
+// This file reduces a failing plan to a small one that still fails.
+//
+// Source: Zeller and Hildebrandt, Simplifying and Isolating Failure-Inducing Input, IEEE TSE 2002 (delta debugging).
+// Differs: chunks are only removed, never kept alone.
+
+// minimizePlan removes faults, nodes, calls and time from a failing plan. It passes at most runs candidates to test, which
 // reports whether the candidate still fails and whether the search is to stop. The last plan that failed is the smallest.
-func Minimize(failed *plan.Plan, seed uint64, runs int, test func(*plan.Plan) (fails, stop bool)) {
+func minimizePlan(failed *plan.Plan, seed uint64, runs int, test func(*plan.Plan) (fails, stop bool)) {
 	s := &shrinker{left: runs, test: test}
 	p := *failed
 	p.Calls, p.Workload = p.AllCalls(seed), nil
