@@ -18,7 +18,7 @@ import (
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/limits"
 	"github.com/causeway-sync/causeway/protocol/replica"
-	"github.com/causeway-sync/causeway/sim/internal/clients"
+	"github.com/causeway-sync/causeway/sim/clients"
 	"github.com/causeway-sync/causeway/sim/internal/clock"
 	"github.com/causeway-sync/causeway/sim/internal/oracle"
 	"github.com/causeway-sync/causeway/vclock"

@@ -15,7 +15,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/sim/check"
-	"github.com/causeway-sync/causeway/sim/internal/clients"
+	"github.com/causeway-sync/causeway/sim/clients"
 	"github.com/causeway-sync/causeway/sim/observe"
 	"github.com/causeway-sync/causeway/sim/plan"
 )
