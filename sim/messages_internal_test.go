@@ -7,7 +7,7 @@ import (
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/sim/internal/clock"
+	"github.com/causeway-sync/causeway/sim/clock"
 	"github.com/causeway-sync/causeway/vclock"
 )
 

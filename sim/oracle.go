@@ -19,7 +19,7 @@ import (
 	"github.com/causeway-sync/causeway/protocol/limits"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/sim/clients"
-	"github.com/causeway-sync/causeway/sim/internal/clock"
+	"github.com/causeway-sync/causeway/sim/clock"
 	"github.com/causeway-sync/causeway/sim/internal/oracle"
 	"github.com/causeway-sync/causeway/vclock"
 )

@@ -11,7 +11,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/sync/timesync"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/sim/check"
-	"github.com/causeway-sync/causeway/sim/internal/clock"
+	"github.com/causeway-sync/causeway/sim/clock"
 	"github.com/causeway-sync/causeway/sim/internal/oracle"
 	"github.com/causeway-sync/causeway/sim/internal/trace"
 	"github.com/causeway-sync/causeway/sim/plan"

@@ -5,7 +5,7 @@ import (
 
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/sim/internal/clock"
+	"github.com/causeway-sync/causeway/sim/clock"
 )
 
 // ClockJudge compares one [clocksync.Keeper] with the true time. It also tracks whether the keeper's assumptions hold:
