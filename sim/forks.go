@@ -11,8 +11,8 @@ import (
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/sim/check"
-	"github.com/causeway-sync/causeway/sim/internal/oracle"
 	"github.com/causeway-sync/causeway/sim/ledger"
+	"github.com/causeway-sync/causeway/sim/oracle"
 	"github.com/causeway-sync/causeway/vclock"
 )
 

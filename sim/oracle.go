@@ -20,7 +20,7 @@ import (
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/sim/clients"
 	"github.com/causeway-sync/causeway/sim/clock"
-	"github.com/causeway-sync/causeway/sim/internal/oracle"
+	"github.com/causeway-sync/causeway/sim/oracle"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
