@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/causeway-sync/causeway/sim/check"
-	"github.com/causeway-sync/causeway/sim/internal/outage"
+	"github.com/causeway-sync/causeway/sim/outage"
 )
 
 // finish reads everything for the last time and has it judged.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/tool/linkproxy"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/sim/internal/outage"
+	"github.com/causeway-sync/causeway/sim/outage"
 	"github.com/causeway-sync/causeway/sim/plan"
 	"github.com/causeway-sync/causeway/vclock"
 )

@@ -18,8 +18,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/tool/launch"
 	"github.com/causeway-sync/causeway/sim"
 	"github.com/causeway-sync/causeway/sim/check"
-	"github.com/causeway-sync/causeway/sim/internal/outage"
 	"github.com/causeway-sync/causeway/sim/internal/trace"
+	"github.com/causeway-sync/causeway/sim/outage"
 	"github.com/causeway-sync/causeway/sim/plan"
 )
 

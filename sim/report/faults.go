@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/sim"
-	"github.com/causeway-sync/causeway/sim/internal/outage"
+	"github.com/causeway-sync/causeway/sim/outage"
 	"github.com/causeway-sync/causeway/sim/plan"
 )
 
