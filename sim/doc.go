@@ -14,8 +14,7 @@
 // such as an outbox that is released too early, it reports as it happens.
 //
 // This package has the world: nodes, network, streams, disks, faults, and the oracles that look at several of them.
-// The packages plan, generate and ledger have plans, their generation and the allowed losses. Shrinking and the other
-// self-contained parts are below sim/internal.
+// The packages plan, generate and ledger have plans, their generation and the allowed losses.
 //
 // The page sim/model.md says what stands in for the network, JetStream, disks and clocks, what a seed
 // draws, what is checked and what is not.

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/causeway-sync/causeway/sim/internal/trace"
 	"github.com/causeway-sync/causeway/sim/plan"
+	"github.com/causeway-sync/causeway/sim/trace"
 )
 
 // Facts knows every fact that the machines have and that the world counts.

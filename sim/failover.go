@@ -6,7 +6,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/internal/sync/uplink"
-	"github.com/causeway-sync/causeway/sim/internal/trace"
+	"github.com/causeway-sync/causeway/sim/trace"
 )
 
 // startChoosing runs the [region.Chooser] of an edge.

@@ -9,8 +9,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/sync/uplink"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/peers"
-	"github.com/causeway-sync/causeway/sim/internal/trace"
 	"github.com/causeway-sync/causeway/sim/plan"
+	"github.com/causeway-sync/causeway/sim/trace"
 )
 
 // nearHalf is how an edge reaches the others of its site; it implements [neighbours.Transport].

@@ -11,7 +11,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/sync/uplink"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
-	"github.com/causeway-sync/causeway/sim/internal/trace"
+	"github.com/causeway-sync/causeway/sim/trace"
 )
 
 // publish puts frames on the op stream, as node.Sync does, and tells the

@@ -7,8 +7,8 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/sync/streams"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/sim/internal/trace"
 	"github.com/causeway-sync/causeway/sim/plan"
+	"github.com/causeway-sync/causeway/sim/trace"
 )
 
 // partitions of a simulated cluster.

@@ -11,8 +11,8 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/store/disk"
 	"github.com/causeway-sync/causeway/internal/tool/launch"
-	"github.com/causeway-sync/causeway/sim/internal/trace"
 	"github.com/causeway-sync/causeway/sim/plan"
+	"github.com/causeway-sync/causeway/sim/trace"
 )
 
 // defaultAgo is how old a copy is that is put back, unless the fault says.

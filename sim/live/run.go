@@ -18,9 +18,9 @@ import (
 	"github.com/causeway-sync/causeway/internal/tool/launch"
 	"github.com/causeway-sync/causeway/sim"
 	"github.com/causeway-sync/causeway/sim/check"
-	"github.com/causeway-sync/causeway/sim/internal/trace"
 	"github.com/causeway-sync/causeway/sim/outage"
 	"github.com/causeway-sync/causeway/sim/plan"
+	"github.com/causeway-sync/causeway/sim/trace"
 )
 
 // run is one run of a scenario.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/sim/check"
-	"github.com/causeway-sync/causeway/sim/internal/trace"
+	"github.com/causeway-sync/causeway/sim/trace"
 )
 
 // status is the part of a node's status that is looked at here.

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/sim/check"
-	"github.com/causeway-sync/causeway/sim/internal/trace"
+	"github.com/causeway-sync/causeway/sim/trace"
 )
 
 // Expect is what must come out besides the checkers' verdicts.

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/causeway-sync/causeway/sim"
-	"github.com/causeway-sync/causeway/sim/internal/trace"
 	"github.com/causeway-sync/causeway/sim/plan"
+	"github.com/causeway-sync/causeway/sim/trace"
 	"github.com/causeway-sync/causeway/vclock"
 )
 

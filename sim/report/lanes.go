@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/sim"
-	"github.com/causeway-sync/causeway/sim/internal/trace"
 	"github.com/causeway-sync/causeway/sim/plan"
+	"github.com/causeway-sync/causeway/sim/trace"
 )
 
 // lane is one row of the diagram.

@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/sim"
-	"github.com/causeway-sync/causeway/sim/internal/trace"
 	"github.com/causeway-sync/causeway/sim/plan"
+	"github.com/causeway-sync/causeway/sim/trace"
 )
 
 // TestDocumented loads every example of sim/scenario/README.md, and looks there for
