@@ -21,11 +21,8 @@ import (
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/testing/golden"
-	"github.com/causeway-sync/causeway/internal/testing/purity"
 	"github.com/causeway-sync/causeway/vclock"
 )
-
-func TestPure(t *testing.T) { purity.Check(t) }
 
 var feedA = Feed{Space: "s1", Origin: "edge-1~a"}
 

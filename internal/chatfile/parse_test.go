@@ -8,10 +8,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/format/rawjson"
-	"github.com/causeway-sync/causeway/internal/testing/purity"
 )
-
-func TestPure(t *testing.T) { purity.Check(t) }
 
 // Each form of others gives turns as chat completions have them.
 func TestFormsOfOthers(t *testing.T) {

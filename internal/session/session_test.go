@@ -11,11 +11,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/session/listing"
 	"github.com/causeway-sync/causeway/internal/session/merge"
 	"github.com/causeway-sync/causeway/internal/session/views"
-	"github.com/causeway-sync/causeway/internal/testing/purity"
 	"github.com/causeway-sync/causeway/vclock"
 )
-
-func TestPure(t *testing.T) { purity.Check(t) }
 
 func TestLinearSession(t *testing.T) {
 	t.Parallel()

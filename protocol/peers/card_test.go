@@ -6,11 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/causeway-sync/causeway/internal/testing/purity"
 	"github.com/causeway-sync/causeway/protocol"
 )
-
-func TestPure(t *testing.T) { purity.Check(t) }
 
 func coreCard(name string) Card {
 	return Card{Cluster: "shops", Node: name, Role: Core, Protocol: protocol.LeastVersion, Edition: 1,

@@ -11,11 +11,7 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/causeway-sync/causeway/internal/testing/purity"
 )
-
-func TestPure(t *testing.T) { purity.Check(t) }
 
 // TestImports holds the checkers apart from what they check: nothing but the
 // standard library.

@@ -8,10 +8,7 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/conflict/text/trace"
-	"github.com/causeway-sync/causeway/internal/testing/purity"
 )
-
-func TestPure(t *testing.T) { purity.Check(t) }
 
 func TestRead(t *testing.T) {
 	t.Parallel()

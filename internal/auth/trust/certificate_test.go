@@ -16,11 +16,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/testing/purity"
 	"github.com/causeway-sync/causeway/protocol/peers"
 )
-
-func TestPure(t *testing.T) { purity.Check(t) }
 
 // founded is a cluster with one core node.
 type founded struct {

@@ -12,10 +12,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/causeway-sync/causeway/internal/format/large"
-	"github.com/causeway-sync/causeway/internal/testing/purity"
 )
-
-func TestPure(t *testing.T) { purity.Check(t) }
 
 func readFrom(p *large.Packer) func(large.Ref) ([]byte, error) {
 	return func(ref large.Ref) ([]byte, error) {

@@ -7,11 +7,7 @@ import (
 	"unicode/utf8"
 
 	"pgregory.net/rapid"
-
-	"github.com/causeway-sync/causeway/internal/testing/purity"
 )
-
-func TestPure(t *testing.T) { purity.Check(t) }
 
 func TestHalvesOfSurrogatePairs(t *testing.T) {
 	t.Parallel()

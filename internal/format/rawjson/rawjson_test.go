@@ -7,10 +7,7 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/format/rawjson"
-	"github.com/causeway-sync/causeway/internal/testing/purity"
 )
-
-func TestPure(t *testing.T) { purity.Check(t) }
 
 // seed adds values, and strings with a special character at each place of a machine word.
 func seed(f *testing.F) {

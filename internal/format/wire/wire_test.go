@@ -11,11 +11,8 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 
 	"github.com/causeway-sync/causeway/internal/format/wire"
-	"github.com/causeway-sync/causeway/internal/testing/purity"
 	"github.com/causeway-sync/causeway/vclock"
 )
-
-func TestPure(t *testing.T) { purity.Check(t) }
 
 type inner struct {
 	Name  string

@@ -7,11 +7,7 @@ import (
 	"time"
 
 	"pgregory.net/rapid"
-
-	"github.com/causeway-sync/causeway/internal/testing/purity"
 )
-
-func TestPure(t *testing.T) { purity.Check(t) }
 
 var begin = time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 

@@ -16,10 +16,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session/transfer"
 	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/session/waiting"
-	"github.com/causeway-sync/causeway/internal/testing/purity"
 )
-
-func TestPure(t *testing.T) { purity.Check(t) }
 
 func step(kind session.ApprovalStep, call, arguments string) session.RecordApproval {
 	do := session.RecordApproval{Step: kind, Call: call, Details: []byte(`{}`)}

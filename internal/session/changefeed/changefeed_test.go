@@ -9,10 +9,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/changefeed"
 	"github.com/causeway-sync/causeway/internal/session/enginetest"
-	"github.com/causeway-sync/causeway/internal/testing/purity"
 )
-
-func TestPure(t *testing.T) { purity.Check(t) }
 
 func TestFeedCountsUntilItHasPassedOrIsRemovedOrSilent(t *testing.T) {
 	t.Parallel()

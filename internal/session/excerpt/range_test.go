@@ -5,10 +5,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/testing/purity"
 )
-
-func TestPure(t *testing.T) { purity.Check(t) }
 
 func TestCutTakesAMessageWithItsChanges(t *testing.T) {
 	t.Parallel()

@@ -7,10 +7,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/format/rawjson"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/testing/purity"
 )
-
-func TestPure(t *testing.T) { purity.Check(t) }
 
 func stored(d session.Draft) *session.Message {
 	return &session.Message{Role: d.Role, Content: d.Content, Metadata: d.Metadata}

@@ -20,13 +20,10 @@ import (
 	"github.com/causeway-sync/causeway/internal/sync/repair"
 	"github.com/causeway-sync/causeway/internal/sync/startup"
 	"github.com/causeway-sync/causeway/internal/sync/writes"
-	"github.com/causeway-sync/causeway/internal/testing/purity"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
 )
-
-func TestPure(t *testing.T) { purity.Check(t) }
 
 const space = "shop"
 

@@ -14,7 +14,8 @@ import (
 )
 
 // Check fails t for every impurity in the files of the current directory that
-// are no tests. Each pure package has a TestPure that calls it.
+// are no tests. It is for a package that does no IO itself, but imports the types of one that does.
+// [CheckDirection] checks the pure packages.
 func Check(t *testing.T) {
 	t.Helper()
 	found, err := violations(".")
