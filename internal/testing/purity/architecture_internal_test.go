@@ -133,3 +133,27 @@ func TestFeaturesOfArchitecture(t *testing.T) {
 		}
 	}
 }
+
+// The page lists the main folders in their order, and each import that points upwards.
+func TestLayersOfArchitecture(t *testing.T) {
+	t.Parallel()
+	_, page := architecture(t)
+	namesInTable := func(header string) (names []string) {
+		_, table, _ := strings.Cut(page, "\n"+header)
+		table, _, _ = strings.Cut(table, "\n\n")
+		for _, m := range regexp.MustCompile("`([^`]+)`").FindAllStringSubmatch(table, -1) {
+			names = append(names, m[1])
+		}
+		return names
+	}
+	if got := namesInTable("| layer | folders |"); !slices.Equal(got, folders) {
+		t.Errorf("the page has the folders %v, want %v", got, folders)
+	}
+	var want []string
+	for _, upward := range upwardImports {
+		want = append(want, upward.from, upward.to)
+	}
+	if got := namesInTable("| package | imports |"); !slices.Equal(got, want) {
+		t.Errorf("the page has the upward imports %v, want %v", got, want)
+	}
+}
