@@ -1,4 +1,5 @@
-// Package kinds checks type switches. It is a module of its own, so that users of causeway do not require the linter.
+// Package kinds has the checks of `make lint` that are our own: of type switches and of conditions. It is a module of its
+// own, so that users of causeway do not require the linter.
 package kinds
 
 import (
