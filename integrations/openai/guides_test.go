@@ -33,7 +33,11 @@ func TestGuides(t *testing.T) {
 	t.Parallel()
 	need.Full(t)
 	python := filepath.Join(need.Made(t, "integrations/python/.venv"), "bin", "python")
-	files := map[string]string{"go.mod": "module shop\n\ngo 1.26\n", "test_prompt.py": promptTest}
+	files := map[string]string{
+		"go.mod":         "module shop\n\ngo 1.26\n",
+		"outage_test.go": read(t, "../../examples/testdata/outage_test.go"),
+		"test_prompt.py": promptTest,
+	}
 	for _, page := range []string{"testing.md", "rollouts.md"} {
 		text, err := os.ReadFile("../../docs/develop/" + page)
 		if err != nil {
