@@ -19,11 +19,11 @@ import (
 	"github.com/causeway-sync/causeway/internal/testing/porttest"
 )
 
-// loginPage has the example that leads from a user's login to a token in the browser.
+// loginPage has the command that makes the token of the backend in examples/login.
 const loginPage = "docs/secure/tokens.md"
 
-// TestLoginExample runs the command, the backend and the page of that example. Only the addresses and the life of the
-// page's token differ from the text.
+// TestLoginExample runs that command, and the backend and the page of the example. Only the addresses and the life of the
+// page's token are changed.
 func TestLoginExample(t *testing.T) {
 	t.Parallel()
 	browsertest.Path(t)
@@ -114,13 +114,20 @@ func writeLoginExample(t *testing.T, dir string, here *strings.Replacer) {
 		t.Fatal(err)
 	}
 	files := map[string]string{"causeway.js": string(client)}
+	for _, name := range []string{"backend.mjs", "page.js"} {
+		text, err := os.ReadFile("../../examples/login/" + name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		files[name] = here.Replace(string(text))
+	}
 	for _, e := range examplesOf(t, "../../"+loginPage) {
 		if e.file != "" {
 			files[e.file] = here.Replace(e.text)
 		}
 	}
 	if len(files) != 4 {
-		t.Fatalf("%s has %d files, want token.sh, backend.mjs and page.js", loginPage, len(files)-1)
+		t.Fatalf("%s has %d files, want only token.sh", loginPage, len(files)-3)
 	}
 	for name, text := range files {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
