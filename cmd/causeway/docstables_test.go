@@ -30,29 +30,37 @@ func TestDocumentedConfiguration(t *testing.T) {
 			ofBoth.Var(f.Value, name, f.Usage)
 		}
 	}
-	defaultOf := func(f *flag.Flag) string {
-		if f == nil {
-			return "–"
-		}
-		return codeCell(f.DefValue)
-	}
 	var b strings.Builder
 	for _, section := range groupFlags(ofBoth, nodeFlagGroups()) {
 		if section.title == "Flags" {
 			t.Errorf("nodeFlagGroups lacks %v", section.flags)
 		}
-		fmt.Fprintf(&b, "\n### %s\n\n| key | type | edge | core | meaning |\n|---|---|---|---|---|\n", section.title)
+		fmt.Fprintf(&b, "\n### %s\n\n| key | type | default | meaning |\n|---|---|---|---|\n", section.title)
 		for _, f := range section.flags {
 			if other := ofCore.Lookup(f.name); other != nil && describeFlag(other).text != f.text {
 				f.text += ". At a core node: " + describeFlag(other).text
 			}
-			fmt.Fprintf(&b, "| `%s` | %s | %s | %s | %s |\n", strings.ReplaceAll(f.name, "-", "_"), codeCell(cmp.Or(f.arg, "true|false")),
-				defaultOf(ofEdge.Lookup(f.name)), defaultOf(ofCore.Lookup(f.name)), helpMarkdown(f.text))
+			key, byDefault := keyAndDefault(ofEdge.Lookup(f.name), ofCore.Lookup(f.name))
+			fmt.Fprintf(&b, "| %s | %s | %s | %s |\n", key, codeCell(cmp.Or(f.arg, "true|false")), byDefault, helpMarkdown(f.text))
 		}
 	}
 	fmt.Fprintf(&b, "\nA scenario file can set these keys with [`config`](../../sim/scenario/README.md#configuration-keys): `%s`.\n",
 		strings.Join(config.Keys[syncconfig.Keys](), "`, `"))
 	checkGeneratedPart(t, "../../docs/reference/configuration.md", "keys", b.String())
+}
+
+// keyAndDefault returns the cells with the name and the default of a key. Either kind of node may lack the key.
+func keyAndDefault(ofEdge, ofCore *flag.Flag) (key, byDefault string) {
+	key = codeCell(strings.ReplaceAll(cmp.Or(ofEdge, ofCore).Name, "-", "_"))
+	switch {
+	case ofCore == nil:
+		return key + " (edge)", codeCell(ofEdge.DefValue)
+	case ofEdge == nil:
+		return key + " (core)", codeCell(ofCore.DefValue)
+	case ofEdge.DefValue == ofCore.DefValue:
+		return key, codeCell(ofEdge.DefValue)
+	}
+	return key, codeCell(ofEdge.DefValue) + "; core: " + codeCell(ofCore.DefValue)
 }
 
 // TestDocumentedCommands keeps docs/reference/cli.md equal to the help of the commands.
@@ -70,30 +78,51 @@ func TestDocumentedCommands(t *testing.T) {
 	checkGeneratedPart(t, "../../docs/reference/cli.md", "shared flags", flagTable(shared))
 
 	var b strings.Builder
-	b.WriteString(commandTables(rootCommand()))
+	b.WriteString(commandLinks(rootCommand()))
 	for _, c := range commands {
 		fs := c.syntax(t.Context()).flags
 		fmt.Fprintf(&b, "\n%s %s\n", strings.Repeat("#", len(strings.Fields(c.path))), c.path)
-		for _, paragraph := range c.description() {
+		runsNode := c.name == "edge" || c.name == "core"
+		paragraphs := c.description()
+		if runsNode { // the rest is about the configuration, which has its own page
+			paragraphs = paragraphs[:1]
+		}
+		for _, paragraph := range paragraphs {
 			fmt.Fprintf(&b, "\n%s\n", wrap(helpMarkdown(paragraph), 0))
 		}
 		if fs == nil {
-			b.WriteString(commandLinks(c))
+			if len(c.groups) > 1 {
+				b.WriteString(commandLinks(c))
+			}
 			continue
 		}
-		usage := []string{c.usage(fs)}
 		if c.name == "completion" { // its description refers to the examples
-			usage = c.examples
+			fmt.Fprintf(&b, "\n```text\n%s\n```\n", strings.Join(c.examples, "\n"))
+		} else if c.args != "" {
+			fmt.Fprintf(&b, "\nArguments: `%s`\n", c.args)
 		}
-		fmt.Fprintf(&b, "\n```text\n%s\n```\n", strings.Join(usage, "\n"))
-		sections := groupFlags(fs, c.flagGroups)
-		if c.name == "edge" || c.name == "core" {
+		sections := documentedFlags(fs, c)
+		if runsNode {
 			fmt.Fprintf(&b, "%s\nEach [configuration key](configuration.md#keys) is a flag too.\n", flagTable(sections[0]))
 			continue
 		}
 		b.WriteString(commandFlags(sections, shared, connection))
 	}
 	checkGeneratedPart(t, "../../docs/reference/cli.md", "commands", b.String())
+}
+
+var plainJSONHelp = regexp.MustCompile(`^print the (node's answer|summary|report|result) as JSON$`)
+
+// documentedFlags returns the flags of a command. The descriptions of --json that only name the result become one,
+// so that the page has that flag once.
+func documentedFlags(fs *flag.FlagSet, c command) []flagSection {
+	sections := groupFlags(fs, c.flagGroups)
+	for _, section := range sections {
+		for i, f := range section.flags {
+			section.flags[i].text = plainJSONHelp.ReplaceAllString(f.text, "print the node's answer, or the command's summary, as JSON")
+		}
+	}
+	return sections
 }
 
 // sharedFlags returns the flags that at least four commands describe in the same words, without the connection flags.
@@ -107,7 +136,7 @@ func sharedFlags(t *testing.T, commands []command) flagSection {
 		if fs == nil {
 			continue
 		}
-		for _, section := range groupFlags(fs, c.flagGroups) {
+		for _, section := range documentedFlags(fs, c) {
 			if section.title == "Connection" {
 				continue
 			}
@@ -131,11 +160,18 @@ func commandFlags(sections []flagSection, shared, connection flagSection) string
 	own := flagSection{title: "Flags"}
 	var others []string
 	for _, section := range sections {
-		if slices.Equal(section.flags, connection.flags) {
-			others = append(others, "[connection flags](#connection-flags)")
-			continue
+		flags := section.flags
+		if section.title == "Connection" {
+			text := "[connection flags](#connection-flags)"
+			for _, f := range connection.flags {
+				if !slices.Contains(flags, f) {
+					text += " without `" + dashed(f.name) + "`"
+				}
+			}
+			others = append(others, text)
+			flags = slices.DeleteFunc(slices.Clone(flags), func(f flagHelp) bool { return slices.Contains(connection.flags, f) })
 		}
-		for _, f := range section.flags {
+		for _, f := range flags {
 			if slices.Contains(shared.flags, f) {
 				others = append(others, "`"+dashed(f.name)+"`")
 			} else {
@@ -167,26 +203,15 @@ func commandLinks(c command) string {
 	return text.String()
 }
 
-func commandTables(c command) string {
-	var b strings.Builder
-	for _, group := range c.groups {
-		fmt.Fprintf(&b, "\n| %s | |\n|---|---|\n", group.title)
-		for _, sub := range group.commands {
-			fmt.Fprintf(&b, "| [`%s`](#%s-%[1]s) | %[3]s |\n", sub.name, strings.ReplaceAll(c.path, " ", "-"), sub.summary)
-		}
-	}
-	return b.String()
-}
-
 func flagTable(section flagSection) string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "\n| %s | Type | Meaning |\n|---|---|---|\n", section.title)
+	fmt.Fprintf(&b, "\n| %s | Meaning |\n|---|---|\n", section.title)
 	for _, f := range section.flags {
 		text := helpMarkdown(f.text)
 		if f.byDefault != "" {
 			text += " (default: " + codeCell(f.byDefault) + ")"
 		}
-		fmt.Fprintf(&b, "| `%s` | %s | %s |\n", dashed(f.name), codeCell(f.arg), text)
+		fmt.Fprintf(&b, "| %s | %s |\n", codeCell(f.form()), text)
 	}
 	return b.String()
 }

@@ -81,7 +81,7 @@ neighbours_off:
   do: >-
     Use fewer spaces. Then restart the edge.
   more: |
-    With neighbours, each space may keep 31 origins without a checkpoint, so an edge with many spaces can reach this limit.
+    Each space may keep 31 origins without a checkpoint.
 gossip_down:
   means: >-
     The node cannot listen for gossip, and uses the addresses that it knows.
@@ -100,7 +100,7 @@ region_away:
   do: >-
     Check the link and that region. If it is lost, [restore or remove it](../operate/regions.md#lose-a-region).
   more: |
-    A node that was started during the outage shows the lag as `not known`, and its metrics count from its start.
+    A node that started during the outage shows the lag as `not known`, and its metrics count from its start.
 region_behind:
   means: >-
     Another region lacks ops that are more than a minute old.
@@ -112,9 +112,8 @@ region_filling:
   do: >-
     Wait. If `region_away` shows too, check the link.
   more: |
-    Meanwhile the region is not ready, refuses backups, and answers `session_away` instead of 404. If a region that shares its spaces is
-    unreachable, this lasts until that region is back or removed. Once the refill has begun, attached edges also answer `session_away`, make
-    exports wait, and do not report `in_sync`.
+    Meanwhile the region is not ready and refuses backups. It and its edges answer `session_away` instead of 404, exports wait, and the
+    edges are not `in_sync`. The refill waits for each region that shares its spaces, until that region is back or removed.
 region_removed:
   means: >-
     This core node's region was removed, so it serves nothing and redirects its edges.
@@ -163,18 +162,17 @@ disk_reserve:
   do: >-
     [Make room](../operate/sizing.md#when-the-disk-fills-up).
   more: |
-    The node still accepts erasing and clearing, unless the same batch or transaction adds something. Expiry, redaction and deleting context
-    values work down to half of `reserve`. Below that, erasures share a write budget of a quarter of `reserve`, which a compaction or a
-    restart resets. An erasure from another node arrives only if at most 256 KiB of other changes are queued before it. Otherwise, erase at
-    the full node itself.
+    The node still accepts erasing and clearing, unless the same batch adds something. Expiry, redaction and deleting context values work
+    down to half of `reserve`. Below that, erasures can write a quarter of `reserve` until the next compaction or restart. An erasure from
+    another node waits behind more than 256 KiB of other changes, so erase at the full node itself.
 disk_full:
   means: >-
     This core node's disk is full, so it stores nothing that edges send. Its edges move to another core node.
   do: >-
     Make room. The mode then ends by itself.
   more: |
-    The mode begins when less than half of `reserve` is free, or the disk refuses a write. An edge that knows only this core node stays, and
-    accepts writes at level `local`. Stopped streams start again once 16 MiB are free.
+    The mode begins below half of `reserve`, or when the disk refuses a write. Stopped streams start again once 16 MiB are free. An edge
+    without another core node accepts writes at level `local`.
 memory_low:
   means: >-
     Only a quarter of the memory is left. Imports are refused.
@@ -196,27 +194,18 @@ stream_bytes_pending:
   do: >-
     Give all core nodes the same value, and start those that are down.
   more: |
-    The smallest value of any core node applies to all, and the size changes only while all core nodes run. A lower value also waits until
-    every core node has stored the changes that would be dropped. If a full disk prevents that, make room, or choose a value that holds
-    those changes.
+    The smallest value applies to all. A lower value waits until every core node has stored the changes that would be dropped, which a
+    full disk can prevent.
 compaction_delayed:
   means: >-
     A compaction has failed or takes too long, so erased or unencrypted data stays on the disk.
   do: >-
     Follow the detail: make room, start or upgrade the other core nodes, or raise `erase_within`; the node tries again.
   more: |
-    A node removes erased bytes by a compaction, which begins half of `erase_within` after an erasure, so that many erasures share it. It
-    begins at once if the disk is so full that the node refuses writes, or if most of a small store is unused. Clients keep reading and
-    writing, with short pauses. The log line `compacted` has the duration. These things can delay a compaction:
-
-    - Soon after a start, the node first finishes the check of the store's tables.
-    - A long read, such as that of `causeway verify`, keeps replaced files for some seconds. At a busy node the compaction may have to be
-      repeated.
-    - The node is [copying its whole store](security.md#when-the-whole-store-is-copied).
-    - A core node drops changes from its streams only if a majority of the core's stores has them. It waits 2 s for a node that is down, and
-      15 s for a store that is behind. A node that was down may then need 10 s longer to get ready. Without a majority, the compaction fails
-      after 30 s and is tried again later.
-    - If `streams/` has old streams, as after `cluster recover`, the compaction fails with the names of the directories to delete.
+    A compaction begins half of `erase_within` after an erasure, so that many erasures share it, or at once if the disk is full. Clients
+    see only short pauses. The log line `compacted` has the duration. A recent start, a long read such as `causeway verify`, and a
+    [copy of the whole store](security.md#when-the-whole-store-is-copied) can delay it. At a core node, it fails without a majority of the
+    core, or if `streams/` has old streams, as after `cluster recover`. The detail then names the directories to delete.
 ingest_paused:
   means: >-
     A full disk or damage keeps an edge from storing deliveries, or a core node from reading a stream (`ingest_paused_N`, with the number of
@@ -229,8 +218,8 @@ late_writes:
   do: >-
     Read `GET …/late`, write again what you need, and call `DELETE …/late`. Raise `retention`.
   more: |
-    An edge that is restored from a copy older than `retention` can cause late writes too. With `If-Match`, `DELETE …/late` succeeds only if
-    no more writes have arrived since you read them. If you erase the session, all later writes to it are refused.
+    An edge that is restored from an old copy can cause late writes too. Send `If-Match` with the deletion, so that it fails after a new write.
+    Erase the session to refuse all later writes.
 
 # Restored or damaged data
 store_moved:
@@ -239,8 +228,7 @@ store_moved:
   do: >-
     If you did that yourself, there is nothing to do. The mode stays until the next start.
   more: |
-    Before Linux 4.11, a node detects a copy only by an inode number, which a copy can get by chance. After you upgrade such a kernel, the
-    node reports this mode once.
+    Before Linux 4.11, a node can miss a copy, and it reports this mode once after you upgrade such a kernel.
 restore_catching_up:
   means: >-
     The node was restored, and clients wait until it has the [erasures made since](recovery.md#erasures-made-since-the-backup).
@@ -311,9 +299,8 @@ history_needed:
   do: >-
     Restore a newer backup of the core, or start the edges that are off. Otherwise the edge gives the messages up.
   more: |
-    Other edges and regions give back what they have. Once every known edge has connected, or the core has run for a day, the edge waits
-    another 30 s. It then gives up the messages that it or a core node had written, reports `op_lost`, and sends its later writes. No edge
-    gives up while another region is silent. Revoke an edge that will not return, so that the core does not wait for it.
+    The edge gives up 30 s after every known edge has connected, or the core has run for a day, but never while another region is silent.
+    It then reports `op_lost`, and sends its later writes. Revoke an edge that will not return, so that the core does not wait for it.
 feed_forked:
   means: >-
     This node and the core have different changes from another node.
@@ -330,8 +317,7 @@ file_damaged:
   do: >-
     Check the disk. If the mode stays, store the file again or erase its session.
   more: |
-    A node checks a file at every read, and fetches a good copy from the core nodes or from the edges that wrote in its session. If no node
-    has one, the content stays on disk as `ID.damaged`, and backups leave the file out.
+    If no node has a good copy, the content stays on disk as `ID.damaged`, and backups leave the file out.
 files_missing:
   means: >-
     This core node is fetching files from the others.
@@ -350,8 +336,7 @@ retired:
   do: >-
     Leave it on until `causeway cluster nodes` says revoked.
   more: |
-    The node also sends the writes that it holds for neighbours. It does not wait for those in a space that it may only read;
-    see [`writes_not_returned`](#writes_not_returned).
+    The node also sends its neighbours' writes, except in [spaces that it may only read](#writes_not_returned).
 revoked:
   means: >-
     The node was removed from the cluster.
@@ -406,7 +391,7 @@ clock_contested:
   do: >-
     Find the wrong source with `GET /v1/clock` and remove it, or add more sources.
   more: |
-    A node trusts a single source, and two sources only while they agree. `GET /v1/clock` calls a good source `truechimer`, an outvoted one
+    Two sources count only while they agree. `GET /v1/clock` calls a good source `truechimer`, an outvoted one
     `falseticker`, and sources without a majority `contested`.
 clock_differs:
   means: >-

@@ -13,6 +13,10 @@ import (
 // is, and its hash proves it. Most old messages take less room still; see [Stub].
 
 // ErrHistoryAway says that a node has left out the content of a message, and that the core has it.
+//
+// Reading, exporting, verifying and repairing a session need such messages. So do a retried append, the result of an old
+// tool call, a text edit at an old version, and a branch that hides them if the token may not erase. An op of another edge
+// needs them if it reuses an old message's id or key, answers an old call again, or opens the session with another order.
 var ErrHistoryAway = errors.New("the content of older messages is at the core, and could not be fetched")
 
 // Known returns the stored bytes of the op: its outline if it has one, else Bytes.

@@ -23,17 +23,30 @@ import (
 	"github.com/causeway-sync/causeway/internal/service"
 )
 
+var (
+	// callNotListed matches the summaries of the calls that the page describes above its table.
+	callNotListed = regexp.MustCompile(`^The same with since|^This description|causeway [a-z -]+ (calls|reads|sends) it$`)
+	pageInSummary = regexp.MustCompile(`^(.*); see docs/(\S+)$`)
+)
+
 // calls is the table of calls in docs/reference/http.md.
 func calls(t *testing.T) string {
 	t.Helper()
 	var b strings.Builder
 	b.WriteString("| call | does | body |\n|---|---|---|\n")
 	for _, c := range httpapi.Calls() {
+		if callNotListed.MatchString(c.Summary) {
+			continue
+		}
+		summary := pageInSummary.ReplaceAllString(c.Summary, "[$1](../$2)")
+		if strings.HasPrefix(c.Path, "/v1/cluster/") {
+			summary = strings.TrimSuffix(summary, "; only at a core node") // the page says that once
+		}
 		path := strings.Replace(c.Path, "/v1/spaces/{space}/sessions/{session}", "…", 1)
 		if len(c.Query) > 0 {
 			path += "?" + strings.Join(c.Query, "&")
 		}
-		fmt.Fprintf(&b, "| `%s %s` | %s | %s |\n", c.Method, path, c.Summary, c.Members)
+		fmt.Fprintf(&b, "| `%s %s` | %s | %s |\n", c.Method, path, summary, c.Members)
 	}
 	return b.String()
 }
@@ -104,7 +117,7 @@ func TestDocumentedMetrics(t *testing.T) {
 	w := httptest.NewRecorder()
 	server.HTTP.Handler.ServeHTTP(w, request("GET", "/metrics", ""))
 	var b strings.Builder
-	b.WriteString("| metric | type | labels | meaning |\n|---|---|---|---|\n")
+	b.WriteString("| metric | labels | meaning |\n|---|---|---|\n")
 	shown := map[string]bool{}
 	family := regexp.MustCompile(`(?m)^# HELP (causeway_\S+) (.*)\n# TYPE \S+ (\S+)\n(.*)$`) // with its first series
 	label := regexp.MustCompile(`(\w+)="`)
@@ -115,8 +128,15 @@ func TestDocumentedMetrics(t *testing.T) {
 				labels = append(labels, "`"+l[1]+"`")
 			}
 		}
-		fmt.Fprintf(&b, "| `%s` | %s | %s | %s |\n", m[1], m[3], strings.Join(labels, ", "), m[2])
-		shown[m[1]] = true
+		name, meaning, kind := m[1], m[2], m[3]
+		if (kind == "counter") != strings.HasSuffix(name, "_total") {
+			t.Errorf("%s is a %s, but the page says that the counters are the metrics that end in _total", name, kind)
+		}
+		if kind != "counter" && kind != "gauge" {
+			meaning += " A " + kind + "."
+		}
+		fmt.Fprintf(&b, "| `%s` | %s | %s |\n", name, strings.Join(labels, ", "), meaning)
+		shown[name] = true
 	}
 	sources, err := filepath.Glob("metrics/*.go")
 	if err != nil {

@@ -4,7 +4,7 @@
 unsupported_parameter:
   status: 400
   text: |
-    The node or the model server cannot honour the [field](openai.md#fields) that `param` names. Leave the field out.
+    The node or the model server cannot honour the [field](openai.md#fields) that `param` names.
 invalid_value:
   status: 400
   text: |
@@ -41,7 +41,7 @@ response_elsewhere:
 too_many_responses:
   status: 429
   text: |
-    The token has [too many responses](openai.md#limits) in progress. Wait until some have ended.
+    The token has [too many responses](openai.md#limits) in progress.
 rate_limit_exceeded:
   status: 429
   text: |
@@ -67,5 +67,5 @@ response_timeout:
 interrupted:
   status: 200
   text: |
-    This code appears in the `error` of a failed background response. The node that ran the response has stopped, or cannot be reached. Ask
+    A background response has failed, because its node has stopped or cannot be reached. Ask
     again.

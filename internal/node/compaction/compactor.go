@@ -13,6 +13,13 @@
 //     times.
 //   - An encryption key for each session would change the format for users without encryption, give no space back, and
 //     leave the names within a session on the disk.
+//
+// A compaction also begins at once if most of a small store is unused. After a start it waits for the check of the store's
+// tables. A long read keeps replaced files for some seconds, so a busy node may have to repeat the compaction.
+//
+// A core node drops changes from its streams only if a majority of the core's stores has them. It waits 2 s for a node that
+// is down, and 15 s for a store that is behind. A node that was down may then need 10 s longer to get ready. Without a
+// majority, the compaction fails after 30 s and is tried again later.
 package compaction
 
 import (

@@ -151,6 +151,9 @@ func actionsSection() string {
 			}
 		}
 		slices.Sort(codes)
+		if row.action == problem.GiveUp && row.queued == problem.Refused { // the usual case, and the last row
+			codes = []string{"all other [error codes](#error-codes)"}
+		}
 		fmt.Fprintf(&b, "| %s | %s | %s |\n", row.text, outcomes[row.queued], strings.Join(codes, ", "))
 	}
 	b.WriteString("\nAfter any other answer, the client asks each other node once. A queued write then waits, unless a proxy has answered 413.\n")
