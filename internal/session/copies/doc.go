@@ -7,6 +7,7 @@
 //
 // There are two kinds of hearsay. The OpenAI endpoint marks the resent turns that it has not witnessed; see
 // [session.IsHearsay]. And each new message in a batch of clear and append may be one that the program meant to keep.
+// There, a redacted message is known by a neighbour that is equal too, and the batch's first message counts as its summary.
 //
 //	shop:    Q1 A1 Q2 A2
 //	office:  Q1 A1 q2 a2 Q3 A3      (q2 a2 are hearsay)

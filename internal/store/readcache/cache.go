@@ -24,6 +24,8 @@
 //   - LRANGE in a script that may write, in a transaction or pipeline that also writes, and at an edge that is still
 //     fetching the space;
 //   - a space in which sessions have arrived ahead of the rest, until the edge has caught up.
+//
+// Sessions that are only written take up to 4 MiB at an edge and 32 MiB at a core node, whatever limits.read_cache says.
 package readcache
 
 import (

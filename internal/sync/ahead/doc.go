@@ -10,4 +10,6 @@
 // ([Session.CatchUp]). So writes need no lock, and losing the memory loses nothing.
 //
 // The package does no IO. The values are immutable: a change gives another one.
+//
+// A session is fetched ahead if the edge is 2,000 changes behind, or if the session has not arrived after a second.
 package ahead

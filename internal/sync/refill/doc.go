@@ -7,4 +7,6 @@
 //
 // Receipts for a core node's own ops do not prove that the stream has them, because a visit may have carried them. The
 // node publishes them anyway.
+//
+// A visit between core nodes takes about 110 bytes, both ways together, for each origin beyond a checkpoint.
 package refill

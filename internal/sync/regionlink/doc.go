@@ -40,4 +40,7 @@
 //
 // Beside the links, any core node asks another region directly: whether it has certain ops (level remote, and before a
 // space that has moved is deleted), who may run a tool call, and whether a session has gone on there.
+//
+// Two regions read the heads of all shared feeds at each reconnect and after each change of the placement, before they send
+// any op.
 package regionlink

@@ -16,4 +16,7 @@ To prune, the checkpointer writes all that it keeps under keys with a new prefix
 then sets and removes the key prune-PREFIX. Nodes free the earlier patches that have only checkpoints and no key with
 that prefix. They free nothing if another site has continued the thread without having seen that key, because the merge
 needs the common history.
+
+When the checkpointer copies a message whose id has the reserved form k~… to another node or thread, the copy gets the
+id was:k~…:. The state keeps the original id.
 """
