@@ -334,7 +334,8 @@ soak-tests:
 	CAUSEWAY_SOAK_FOR=$(MINUTES)m $(SHIPPED) $(GO) test -count=1 -parallel $$(nproc) -tags soak -timeout 0 -run '^TestSoak' -v $(SOAK)
 
 explore-properties:
-	RAPID_SEED=$(FIRST_SEED) RAPID_CHECKS=1000 $(SHIPPED) $(GO) test -count=1 -timeout 0 $$($(GO) list -f '{{.ImportPath}} {{.TestImports}} {{.XTestImports}}' ./... | awk '/pgregory|seedtest|datatest/ {print $$1}')
+	RAPID_SEED=$(FIRST_SEED) RAPID_CHECKS=1000 $(SHIPPED) $(GO) test -count=1 -timeout 0 $$($(GO) list -f '{{.ImportPath}} {{.TestImports}} {{.XTestImports}}' ./... | awk '/pgregory|datatest/ {print $$1}') \
+	  $$(grep -rlE --include='*_test.go' 'need\.(Seed|Rand)\(' . | xargs dirname | sort -u)
 
 explore-seeds: build
 	./$(BIN) sim explore --minutes $(MINUTES) --seeds 0 --first-seed $(FIRST_SEED)
