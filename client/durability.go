@@ -26,8 +26,8 @@ func (e *NotDurableError) Error() string {
 	return text
 }
 
-// checkLevel returns a [*NotDurableError] if the caller has named a level that the write has not reached. For an outbox,
-// a stored write is delivered.
+// checkLevel returns a [*NotDurableError] if the caller has named a level that the write has not reached. An outbox
+// gets no such error, because it counts a stored write as delivered.
 func (r *reply) checkLevel() error {
 	level := cmp.Or(r.call.Durability, "local")
 	if !r.degraded || level == "local" || r.call.queued {
@@ -51,7 +51,8 @@ func isStored(err error) bool {
 	return err == nil || stored
 }
 
-// withoutLevel returns the session for the writes that accompany the caller's own write. They must not end a method halfway.
+// withoutLevel returns the session for the writes that accompany the caller's own write. Those writes name no level, so
+// that a [NotDurableError] cannot end a method halfway.
 func (s *Session) withoutLevel() *Session {
 	other := &Session{Space: s.Space, ID: s.ID, Actor: s.Actor, client: s.client}
 	other.known.Store(s.known.Load())

@@ -10,7 +10,8 @@ import (
 // nodes. The node does not wait for them, but lists the new messages after all that they cover.
 const headerAfter = "Causeway-After"
 
-// maxSightings bounds the versions that are kept of one node. Only answers that overlap in time add up.
+// maxSightings bounds the versions that are kept of one node. A node has several only if its answers overlapped in
+// time.
 const maxSightings = 8
 
 // sighting is a version that a client got from a node.
