@@ -25,13 +25,14 @@ type Hearsay struct {
 	Before  clocksync.Stamp // the client is also taken to have seen all messages with an earlier stamp
 }
 
-// Covers reports whether the client had seen a message. It cannot have seen one that was written in knowledge of Of.
+// Covers reports whether the client had seen a message. The client cannot have seen a message that was written in
+// knowledge of Of.
 func (h *Hearsay) Covers(m *Causes) bool {
 	return !m.Seen.Covers(h.Of) && (m.Stamp.Compare(h.Before) < 0 || slices.ContainsFunc(m.Puts, h.Version.Covers))
 }
 
-// SortByCauses returns the indexes of the messages in the order of the listing. They are given in the order that decides
-// where causes do not.
+// SortByCauses returns the indexes of the messages in the order of the listing. Where causes decide nothing, the
+// messages keep the order in which they are given.
 //
 // cyclic reports that the causes contradict each other. A retry at another node can bring that about, and so can a false
 // version. Then what nodes had seen counts before hearsay.
@@ -137,7 +138,7 @@ func (c *causeIndex) knownBlocker(i int) int {
 // If no retry explains the cycle, a version covers a message that was written after it, as when a node reuses numbers
 // after a memory snapshot. Then the earliest message counts as the first, so that this version gives way.
 func (c *causeIndex) chooseInCycle(cycle []int) int {
-	byRetry := c.restsOnRetry(cycle)
+	byRetry := c.cycleComesFromRetry(cycle)
 	slices.Sort(cycle)
 	if !byRetry {
 		slices.SortStableFunc(cycle, func(i, j int) int { return c.messages[i].Stamp.Compare(c.messages[j].Stamp) })
@@ -145,9 +146,10 @@ func (c *causeIndex) chooseInCycle(cycle []int) int {
 	return cycle[max(slices.IndexFunc(cycle, func(i int) bool { return c.knownBlocker(i) < 0 }), 0)]
 }
 
-// restsOnRetry reports whether a message of the cycle waits for a retried one whose shown put its node had not seen.
+// cycleComesFromRetry reports whether a message of the cycle waits for a retried message, although its node had not seen the
+// put that is shown of that message.
 // Each message of the cycle waits for the next.
-func (c *causeIndex) restsOnRetry(cycle []int) bool {
+func (c *causeIndex) cycleComesFromRetry(cycle []int) bool {
 	for k, i := range cycle {
 		puts := c.messages[cycle[(k+1)%len(cycle)]].Puts
 		if len(puts) > 1 && !c.messages[i].Seen.Covers(puts[0]) {

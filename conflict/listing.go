@@ -60,7 +60,8 @@ func (t Timeline) Listed() []Segment {
 	return listed
 }
 
-// SplitSegments returns the segments in their order, split so that each of the slots that lies in one begins one.
+// SplitSegments returns the segments in their order. It splits a segment before each slot of starts that lies in that
+// segment.
 func SplitSegments(segments []Segment, starts []uint64) []Segment {
 	starts = slices.Compact(slices.Sorted(slices.Values(starts)))
 	parts := make([]Segment, 0, len(segments)+len(starts))
