@@ -13,8 +13,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/sync/clusterid"
 )
 
-// openClusterIDs has the hellos of edges answered.
-func (c *Core) openClusterIDs(ctx context.Context) error {
+// startClusterIDs loads the cluster's ids, and begins to answer the hellos of edges.
+func (c *Core) startClusterIDs(ctx context.Context) error {
 	c.ids = &membership.CoreIDs{Store: c.node, Bus: c.bus, Node: c.cfg.Node, HasPeers: c.hasPeers(), Log: c.log,
 		Complete: func() bool { return c.admits("") }}
 	if c.own != nil {
@@ -23,8 +23,9 @@ func (c *Core) openClusterIDs(ctx context.Context) error {
 	return c.ids.Start(ctx)
 }
 
-// inOwnCluster has a part wait until the store is known to belong to the same cluster as the other core nodes.
-func (c *Core) inOwnCluster(run func(context.Context) error) func(context.Context) error {
+// afterClusterCheck wraps the run function of a part, so that the part waits until the store is known to belong to the same
+// cluster as the other core nodes.
+func (c *Core) afterClusterCheck(run func(context.Context) error) func(context.Context) error {
 	return func(ctx context.Context) error {
 		if err := c.ids.Await(ctx); err != nil {
 			return err
@@ -33,8 +34,8 @@ func (c *Core) inOwnCluster(run func(context.Context) error) func(context.Contex
 	}
 }
 
-// adopt implements [service.Adopt].
-func (c *Core) adopt(ctx context.Context, id string) (service.ClusterIDs, error) {
+// adoptClusterID implements [service.Adopt].
+func (c *Core) adoptClusterID(ctx context.Context, id string) (service.ClusterIDs, error) {
 	ids, err := c.ids.Adopt(ctx, id)
 	if err != nil && !errors.Is(err, session.ErrInvalid) {
 		err = fmt.Errorf("%w: %w", refusal.ErrUnavailable, err)

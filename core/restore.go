@@ -25,7 +25,8 @@ type returning struct {
 	mu    sync.Mutex // guards what follows
 	edges completeness.Returning
 	goals map[protocol.Feed]vclock.Seq
-	// unheard names the edges that have not given back all that they have, and settled says that there is none. See [Core.awaitEdges].
+	// unheard names the edges that have not given back all that they have, and settled says that there is none. See
+	// [Core.trackUnheardEdges].
 	unheard []string
 	settled bool
 }

@@ -24,14 +24,15 @@ const (
 	unheardNamed = 10                     // in the mode's detail
 )
 
-// awaitEdges takes each edge off the list when it has given back what it has, or is revoked. It runs until ctx ends.
-func (c *Core) awaitEdges(ctx context.Context) error {
+// trackUnheardEdges takes an edge off the list of unheard edges when the edge has sent its data back, or is revoked. It runs
+// until ctx ends.
+func (c *Core) trackUnheardEdges(ctx context.Context) error {
 	unheard, err := c.loadUnheard()
 	if err != nil {
 		return err
 	}
 	for stored := -1; len(unheard) > 0 || stored > 0 || c.node.Restored(); {
-		done, returning := c.reports.Returned()
+		done, returning := c.reports.ReturnProgress()
 		unheard = c.stillUnheard(unheard, done)
 		if len(unheard) != stored { // the list only shrinks
 			if err := c.storeUnheard(ctx, unheard); err == nil {
@@ -42,7 +43,7 @@ func (c *Core) awaitEdges(ctx context.Context) error {
 		}
 		c.noteUnheard(unheard, len(returning) == 0)
 		if c.node.Restored() { // clients wait for these reports
-			c.reports.Hurry(returning)
+			c.reports.RequestReports(returning)
 		}
 		if err := lifecycle.Pause(ctx, unheardEvery); err != nil {
 			return err
@@ -111,7 +112,7 @@ func (c *Core) noteUnheard(names []string, quiet bool) {
 	c.node.Degrade(unheardMode, detail)
 }
 
-// unheardSinceRestore returns the list. The caller must not change it.
+// unheardSinceRestore returns the names of the unheard edges. The caller must not change the slice.
 func (c *Core) unheardSinceRestore() []string {
 	c.returning.mu.Lock()
 	defer c.returning.mu.Unlock()

@@ -13,11 +13,11 @@ import (
 	"github.com/causeway-sync/causeway/protocol/replica"
 )
 
-// maxSigned bounds the vouchers that a [voucherSigner] remembers.
-const maxSigned = 4096
+// maxCachedVouchers bounds the vouchers that a [voucherSigner] remembers.
+const maxCachedVouchers = 4096
 
-// voucherSigner signs vouchers for the edges that may only read a space. It signs once what it gives to many edges. It
-// implements [relay.Store].
+// voucherSigner signs vouchers for the edges that may only read a space. It caches the vouchers, because many edges get
+// the same ones. It implements [relay.Store].
 type voucherSigner struct {
 	node   *node.Node
 	issuer trust.Signer
@@ -37,7 +37,7 @@ func (s *voucherSigner) sign(f protocol.Feed, draft protocol.Voucher) (*protocol
 	if err != nil {
 		return nil, err
 	}
-	if s.signed == nil || len(s.signed) == maxSigned {
+	if s.signed == nil || len(s.signed) == maxCachedVouchers {
 		s.signed = map[[sha256.Size]byte]*protocol.Voucher{}
 	}
 	s.signed[digest] = v
@@ -66,8 +66,8 @@ func (s *voucherSigner) TakesBack(f protocol.File) (bool, error) {
 	return s.node.Files().TakesBack(f)
 }
 
-// vouch gives the frames of a delivery their vouchers, if the edge may not write their space.
-func (c *Core) vouch(edge string, frames []protocol.Frame) error {
+// addVouchers gives the frames of a delivery their vouchers, if the edge may not write their space.
+func (c *Core) addVouchers(edge string, frames []protocol.Frame) error {
 	if c.gate == nil {
 		return nil
 	}

@@ -79,7 +79,7 @@ func (n *node) edgesHeard(space string, ago time.Duration) bool {
 			wrote := func(head protocol.FeedHead) bool { return head.Origin.Node() == edge.name }
 			return edge.core == nil && !edge.gone && edge.area == n.area && slices.ContainsFunc(n.headsIn(space), wrote)
 		}
-		return !edge.gone && sweep.WritesTo(h, space) && sweep.Lags(h, moment)
+		return !edge.gone && sweep.EdgeWritesTo(h, space) && sweep.EdgeLags(h, moment)
 	})
 }
 

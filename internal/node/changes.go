@@ -253,7 +253,7 @@ func (n *Node) behind(ctx context.Context, space, id string, since vclock.Vector
 		filter.News = news
 		if id == "" { // in the order in which ops came to the store
 			var p changelog.Page
-			p, err = changelog.SpacePage(r, space, since, b, filter.After(set.Changes(r, n.cfg.Name)), true)
+			p, err = changelog.SpacePage(r, space, since, b, filter.Wrap(set.Changes(r, n.cfg.Name)), true)
 			changes, next, more = p.Changes, p.Next, p.More
 		} else {
 			changes, next, more, err = changelog.List(set.Over(r), space, id, since, b)

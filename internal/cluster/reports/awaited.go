@@ -34,8 +34,8 @@ func (r *Reports) writersOf(space string, now time.Time) ([]string, error) {
 	return names, err
 }
 
-// unreported lists those writers of a space whose report has been missing for less than [health.ReportKept].
-func (r *Reports) unreported(space string, writers []string, now time.Time) (names []string) {
+// writersWithoutReport lists those writers of a space whose report has been missing for less than [health.ReportKept].
+func (r *Reports) writersWithoutReport(space string, writers []string, now time.Time) (names []string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, name := range writers {
@@ -45,7 +45,7 @@ func (r *Reports) unreported(space string, writers []string, now time.Time) (nam
 			continue
 		}
 		if _, awaited := r.awaited[name]; !awaited {
-			r.await(name, now)
+			r.noteMissingReport(name, now)
 		}
 		if missing := now.Sub(r.awaited[name]); missing <= health.ReportKept {
 			names = append(names, name)
@@ -55,8 +55,8 @@ func (r *Reports) unreported(space string, writers []string, now time.Time) (nam
 	return names
 }
 
-// await notes since when an edge's report is missing; r.mu is held.
-func (r *Reports) await(name string, since time.Time) {
+// noteMissingReport notes since when an edge's report is missing; r.mu is held.
+func (r *Reports) noteMissingReport(name string, since time.Time) {
 	session.Assign(&r.awaited, name, since)
 	session.Assign(&r.unkeptAwaited, name, since)
 }
@@ -70,14 +70,14 @@ func (r *Reports) loadAwaited(v session.Reader) {
 		}
 		name := string(e.Key[len(awaitedPrefix):])
 		if r.cfg.Restored || len(e.Value) != 8 {
-			r.await(name, r.started)
+			r.noteMissingReport(name, r.started)
 		} else {
 			session.Assign(&r.awaited, name, moment(binary.BigEndian.Uint64(e.Value)))
 		}
 	}
 }
 
-func keepAwaited(tx session.Tx, awaited map[string]time.Time) error {
+func storeAwaited(tx session.Tx, awaited map[string]time.Time) error {
 	for name, since := range awaited {
 		if err := tx.Put([]byte(awaitedPrefix+name), binary.BigEndian.AppendUint64(nil, uint64(since.UnixMilli()))); err != nil {
 			return fmt.Errorf("keep since when %s is awaited: %w", name, err)

@@ -29,8 +29,9 @@ type AbroadEdge struct {
 	Writes  string // the spaces that its certificate lets it write, as in [protocol.NodeReport.Spaces]
 }
 
-// JudgeAbroad says what an edge of another region, which is away or connected there, means to the region here. known is
-// false if the edge is connected there but holds writes back, so that the report which it left here still counts.
+// JudgeAbroad decides whether the region here must count an edge as away that was last heard in another region. known
+// is false if the edge is connected there but holds writes back. The edge's last report in the region here then still
+// counts.
 func JudgeAbroad(placed *region.Map, here string, who *trust.Node, e *service.EdgeStatus) (_ AbroadEdge, known bool) {
 	writes := slices.DeleteFunc(who.Named(), func(space string) bool { return !who.Writes(space) || !placed.Admits(here, who.Region, space) })
 	anywhere := who.Writes(trust.Every)
@@ -53,8 +54,8 @@ func (r *Reports) IsAway(edge string) bool {
 	return r.away[edge]
 }
 
-// tellAway sends its list to each attached edge whose report shows another list.
-func (r *Reports) tellAway() {
+// sendAwayLists sends the current list of away edges to each attached edge whose report shows an outdated list.
+func (r *Reports) sendAwayLists() {
 	lists, err := r.outdatedAwayLists(r.cfg.Attached(), time.Now())
 	if err != nil {
 		r.cfg.Log.Warn("edges are not told which other edges are away", slog.Any("error", err))
@@ -76,7 +77,7 @@ func (r *Reports) outdatedAwayLists(attached map[string]bool, now time.Time) (li
 	writersOf := func(space string) ([]string, error) { return r.writersOf(space, now) }
 	room := awayRoundBytes
 	for i := 0; i < len(here) && room > 0; i++ {
-		names, err := index.sharing(here[i].Spaces, writersOf)
+		names, err := index.writersToSpaces(here[i].Spaces, writersOf)
 		if err != nil {
 			return nil, err
 		}
@@ -130,7 +131,8 @@ type awayIndex struct {
 	writers  map[string][]int      // those carriers that may write; filled on demand, because all edges read some spaces
 }
 
-// newAwayIndex takes the word of another region about an edge in place of this region's older report.
+// newAwayIndex indexes the edges that are away. What another region says about an edge replaces this region's older
+// report.
 func newAwayIndex(own map[string]health.Heard, abroad map[string]AbroadEdge) *awayIndex {
 	var away []health.Heard
 	for name, h := range own {
@@ -158,12 +160,12 @@ func newAwayIndex(own map[string]health.Heard, abroad map[string]AbroadEdge) *aw
 	return x
 }
 
-// sharing returns the edges that may write to some spaces, which are given as in [protocol.NodeReport.Spaces].
-func (x *awayIndex) sharing(spaces string, writersOf func(space string) ([]string, error)) (names []string, _ error) {
+// writersToSpaces returns the edges that may write to some spaces, which are given as in [protocol.NodeReport.Spaces].
+func (x *awayIndex) writersToSpaces(spaces string, writersOf func(space string) ([]string, error)) (names []string, _ error) {
 	if spaces == "" {
-		return latest(x.names), nil
+		return limitAwayList(x.names), nil
 	}
-	found := slices.Clone(latest(x.anywhere))
+	found := slices.Clone(limitAwayList(x.anywhere))
 	for space := range strings.SplitSeq(spaces, ",") {
 		if _, known := x.writers[space]; !known && len(x.carriers[space]) > 0 {
 			writers, err := writersOf(space)
@@ -174,13 +176,13 @@ func (x *awayIndex) sharing(spaces string, writersOf func(space string) ([]strin
 				return !x.abroad[x.names[i]].Away && !slices.Contains(writers, x.names[i])
 			})
 		}
-		found = append(found, latest(x.writers[space])...)
+		found = append(found, limitAwayList(x.writers[space])...)
 	}
 	slices.Sort(found)
-	for _, i := range latest(slices.Compact(found)) {
+	for _, i := range limitAwayList(slices.Compact(found)) {
 		names = append(names, x.names[i])
 	}
 	return names, nil
 }
 
-func latest[T any](list []T) []T { return list[:min(len(list), maxAwayNames)] }
+func limitAwayList[T any](list []T) []T { return list[:min(len(list), maxAwayNames)] }

@@ -84,7 +84,7 @@ func (r *Reports) askForFindings(ctx context.Context, name string) (*service.Fin
 	case <-time.After(examineWait):
 		return nil, fmt.Errorf("no answer within %v: the link has just failed or is busy", examineWait)
 	case packed := <-answer:
-		return DecodeFindings(packed)
+		return decodeFindings(packed)
 	}
 }
 

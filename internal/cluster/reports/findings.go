@@ -17,8 +17,8 @@ import (
 // This file prepares an edge's status and log for the way to the core, and reads them there.
 
 const (
-	maxPackedBytes = 64 << 10 // on the link
-	maxJSONBytes   = 1 << 20
+	maxPackedFindingsBytes = 64 << 10 // on the link
+	maxFindingsJSONBytes   = 1 << 20
 )
 
 // ScrubStatus applies [process.ScrubText] to the texts of a status that repeat errors.
@@ -55,7 +55,7 @@ func ConfineFindings(f *service.Findings, serves func(space string) bool) {
 		if serves(s.Space) {
 			return false
 		}
-		add(&elsewhere, &s)
+		addToOtherSpaces(&elsewhere, &s)
 		return true
 	})
 	if elsewhere.Space != "" {
@@ -79,8 +79,8 @@ func ConfineFindings(f *service.Findings, serves func(space string) bool) {
 	f.Omitted = append(f.Omitted, "details that may name a space which this region does not serve")
 }
 
-// add counts a space in the row of those that are not listed.
-func add(sum, s *service.SpaceStatus) {
+// addToOtherSpaces adds the counts of a space to sum, the row for the spaces that are not listed.
+func addToOtherSpaces(sum, s *service.SpaceStatus) {
 	*sum = service.SpaceStatus{Space: "(others)", Ops: sum.Ops + s.Ops, Sessions: sum.Sessions + s.Sessions,
 		Backlog: sum.Backlog + s.Backlog, Carried: sum.Carried + s.Carried, Waiting: sum.Waiting + s.Waiting}
 }
@@ -100,7 +100,7 @@ func EncodeFindings(f service.Findings) ([]byte, error) {
 		switch err = errors.Join(err, w.Close()); {
 		case err != nil:
 			return nil, fmt.Errorf("compress findings: %w", err)
-		case len(text) <= maxJSONBytes && packed.Len() <= maxPackedBytes:
+		case len(text) <= maxFindingsJSONBytes && packed.Len() <= maxPackedFindingsBytes:
 			return packed.Bytes(), nil
 		case most == 0:
 			return nil, fmt.Errorf("findings have %d bytes without their lists", len(text))
@@ -111,19 +111,19 @@ func EncodeFindings(f service.Findings) ([]byte, error) {
 		if len(st.Spaces) > most {
 			var rest service.SpaceStatus
 			for i := most; i < len(st.Spaces); i++ {
-				add(&rest, &st.Spaces[i])
+				addToOtherSpaces(&rest, &st.Spaces[i])
 			}
 			st.Spaces = append(st.Spaces[:most:most], rest)
 		}
 	}
 }
 
-// DecodeFindings reads what [EncodeFindings] wrote. It unpacks at most 1 MiB.
-func DecodeFindings(packed []byte) (*service.Findings, error) {
+// decodeFindings reads what [EncodeFindings] wrote. It unpacks at most 1 MiB.
+func decodeFindings(packed []byte) (*service.Findings, error) {
 	var f service.Findings
 	r, err := gzip.NewReader(bytes.NewReader(packed))
 	if err == nil {
-		err = json.NewDecoder(io.LimitReader(r, maxJSONBytes)).Decode(&f)
+		err = json.NewDecoder(io.LimitReader(r, maxFindingsJSONBytes)).Decode(&f)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("decode findings: %w", err)

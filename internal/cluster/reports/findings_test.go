@@ -38,7 +38,7 @@ func TestLargeFindingsFitAReport(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	got, err := DecodeFindings(m.(protocol.NodeReport).Findings)
+	got, err := decodeFindings(m.(protocol.NodeReport).Findings)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -47,7 +47,7 @@ func TestLargeFindingsFitAReport(t *testing.T) {
 	}
 }
 
-func TestConfine(t *testing.T) {
+func TestConfineFindings(t *testing.T) {
 	t.Parallel()
 	f := service.Findings{Log: []string{`level=WARN msg="op given up" space=patients`}, Status: service.Status{
 		Spaces:   []service.SpaceStatus{{Space: "patients", Backlog: 2}, {Space: "shop", Backlog: 1}},
@@ -61,7 +61,7 @@ func TestConfine(t *testing.T) {
 	}
 }
 
-func FuzzDecode(f *testing.F) {
+func FuzzDecodeFindings(f *testing.F) {
 	packed, err := EncodeFindings(service.Findings{Log: []string{"line"}})
 	if err != nil {
 		f.Fatal(err)
@@ -69,7 +69,7 @@ func FuzzDecode(f *testing.F) {
 	f.Add(packed)
 	f.Add(packed[:len(packed)/2])
 	f.Fuzz(func(t *testing.T, data []byte) {
-		if got, err := DecodeFindings(data); (got == nil) == (err == nil) {
+		if got, err := decodeFindings(data); (got == nil) == (err == nil) {
 			t.Errorf("Decode = %v, %v", got, err)
 		}
 	})

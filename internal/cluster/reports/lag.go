@@ -28,7 +28,7 @@ func (r *Reports) HeardSince(space string, since time.Time) bool {
 		r.cfg.Log.Warn("not known which edges write to a space", slog.String("space", space), slog.Any("error", err))
 		return false
 	}
-	unreported := r.unreported(space, writers, now) // first, so that a report that arrives between the two looks is examined
+	unreported := r.writersWithoutReport(space, writers, now) // first, so that a report that arrives between the two looks is examined
 	lagging, ask := r.lagging(space, since, now)
 	r.askForReports(ask)
 	return len(unreported)+len(lagging) == 0
@@ -68,11 +68,11 @@ func (r *Reports) lagging(space string, since, now time.Time) (lagging, ask []st
 	defer r.mu.Unlock()
 	var pause time.Duration
 	for name, h := range r.heard {
-		if !sweep.WritesTo(h, space) {
+		if !sweep.EdgeWritesTo(h, space) {
 			continue
 		}
 		pause += askEach
-		if sweep.Lags(h, since) {
+		if sweep.EdgeLags(h, since) {
 			lagging = append(lagging, name)
 		}
 	}

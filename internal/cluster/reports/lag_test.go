@@ -78,15 +78,15 @@ func TestWritersWithoutReport(t *testing.T) {
 	}
 
 	r.heard["till"] = health.Heard{At: uint64(longAgo.UnixMilli())}
-	r.unreported("shop", []string{"kiosk"}, longAgo)
+	r.writersWithoutReport("shop", []string{"kiosk"}, longAgo)
 	open()
 	edges := []string{"kiosk", "new", "till"}
-	if got := r.unreported("shop", edges, now); !slices.Equal(got, []string{"new"}) {
+	if got := r.writersWithoutReport("shop", edges, now); !slices.Equal(got, []string{"new"}) {
 		t.Errorf("after 90 days and a restart, %v are awaited", got)
 	}
 	cfg.Restored = true
 	open()
-	if got := r.unreported("shop", edges, now); !slices.Equal(got, edges) {
+	if got := r.writersWithoutReport("shop", edges, now); !slices.Equal(got, edges) {
 		t.Errorf("after a restore, only %v are awaited", got)
 	}
 }

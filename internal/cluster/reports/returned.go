@@ -6,12 +6,13 @@ import (
 	"github.com/causeway-sync/causeway/internal/sync/health"
 )
 
-// askAgainEach is the pause between two requests for the report of an edge that is giving back, for each such edge.
+// askAgainEach, times the number of edges that are asked, is the pause between two requests for the report of one edge.
 const askAgainEach = 10 * time.Millisecond
 
-// Returned is for a restored core node. It has an entry for each edge that has a report, which says whether the edge has reported
-// since this node's start that it has nothing more to give back. returning lists the attached edges that are still at it.
-func (r *Reports) Returned() (done map[string]bool, returning []string) {
+// ReturnProgress tells a restored core node how far the edges have sent their data back. done has an entry for each edge that
+// has a report. The entry is true if the edge has reported since this node's start that it has nothing more to send
+// back. returning lists the attached edges that are still sending.
+func (r *Reports) ReturnProgress() (done map[string]bool, returning []string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	done = make(map[string]bool, len(r.heard))
@@ -30,8 +31,9 @@ func hasReturned(h health.Heard, since time.Time) bool {
 	return !h.Comparing && (h.Backlog == 0 || moment(h.BacklogSince).After(since))
 }
 
-// Hurry asks edges for their reports, which would otherwise come after [health.ReportEvery]. It asks many edges less often than few.
-func (r *Reports) Hurry(edges []string) {
+// RequestReports asks edges for their reports, which would otherwise come after [health.ReportEvery]. It asks many
+// edges less often than few.
+func (r *Reports) RequestReports(edges []string) {
 	now, pause := time.Now(), time.Duration(len(edges))*askAgainEach
 	var ask []string
 	r.mu.Lock()

@@ -22,7 +22,7 @@ func TestReturned(t *testing.T) {
 	} {
 		r := Reports{started: moment(start), heard: map[string]health.Heard{"till": {NodeReport: c.report, At: start + 9}},
 			contacts: map[string]contact{"till": {current: c.current}}}
-		if done, returning := r.Returned(); done["till"] != c.done || len(returning) > 0 != c.returning {
+		if done, returning := r.ReturnProgress(); done["till"] != c.done || len(returning) > 0 != c.returning {
 			t.Errorf("%s: done %v, returning %v", name, done, returning)
 		}
 	}

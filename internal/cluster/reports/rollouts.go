@@ -11,9 +11,9 @@ import (
 	"github.com/causeway-sync/causeway/protocol/peers"
 )
 
-// hereFor is how long after a cut an edge still counts as here, so that neither a short cut nor a core node's restart calls
-// for a substitute.
-const hereFor = 5 * time.Minute
+// presentAfterCut is how long after a cut an edge still counts as here, so that neither a short cut nor a core node's
+// restart calls for a substitute.
+const presentAfterCut = 5 * time.Minute
 
 // Known is what a core node knows of the edges of all regions.
 type Known struct {
@@ -49,7 +49,7 @@ func (r *Reports) ForRollouts(known Known, now time.Time) []service.RolloutRepor
 		}
 		report := service.RolloutReport{Node: e.Node, Uses: e.Rollouts}
 		report.Old = e.Version == "" || strings.HasPrefix(e.Version, "0.7.") // a region of 0.7.0 does not tell the release
-		report.Here = e.Core != "" || now.Sub(e.Heard) < hereFor
+		report.Here = e.Core != "" || now.Sub(e.Heard) < presentAfterCut
 		report.Gone = !report.Here && r.absence(e.Heard, now) >= rollout.LongAbsence
 		if m != nil && unheard[e.Node] && e.Core == "" {
 			report.MayUse = reads(m)

@@ -92,7 +92,7 @@ func (r *Reports) tellRoster() {
 func (r *Reports) publishRoster(told roster) {
 	told.Core = r.cfg.Node
 	told.Measures = true
-	told.NewCluster = r.isNew()
+	told.NewCluster = r.clusterIsNew()
 	data, err := json.Marshal(told)
 	if err == nil {
 		err = r.cfg.Bus.Publish(rosterSubject, data)
@@ -122,7 +122,7 @@ func (r *Reports) takeRoster(_, _ string, data []byte) {
 	if err := json.Unmarshal(data, &told); err != nil {
 		r.cfg.Dropped()
 	} else if told.Core != r.cfg.Node {
-		r.takeMark(told.NewCluster)
+		r.markUpgradedUnlessNew(told.NewCluster)
 		r.askForReports(r.learn(told, time.Now()))
 	}
 }

@@ -11,41 +11,42 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// questionKept is for how long the answers about a feed are kept after the last call of [Reports.Settled] for that feed.
-const questionKept = time.Hour
+// settledAnswersKept is for how long the answers about a feed are kept after the last call of [Reports.Settled] for that feed.
+const settledAnswersKept = time.Hour
 
-// question has the answers of the edges about one feed.
-type question struct {
+// settledAnswers has the answers of the edges about one feed.
+type settledAnswers struct {
 	used    time.Time
 	lacking map[string]vclock.Seq // by edge: the first op for which an answer is needed
 	settled map[string]vclock.Seq // by edge
 }
 
-// Settled reports whether each edge of a space has said that an op is settled there; see [sweep.Settling]. It asks the others.
+// Settled reports whether each edge of a space has said that an op is settled there; see [sweep.Settling]. It asks the
+// edges that have not said so.
 // Edges of 0.7.0 cannot say that, and edges without a report are left to [Reports.HeardSince].
 func (r *Reports) Settled(space string, op vclock.Dot) bool {
 	excluded := r.cfg.Excluded(space)
-	all, asks := r.unsettled(protocol.FeedSeq{Feed: protocol.Feed{Space: space, Origin: op.Origin}, Seq: op.Seq}, excluded, time.Now())
+	all, asks := r.checkSettled(protocol.FeedSeq{Feed: protocol.Feed{Space: space, Origin: op.Origin}, Seq: op.Seq}, excluded, time.Now())
 	for _, ask := range asks {
 		r.ask(ask)
 	}
 	return all
 }
 
-// unsettled reports whether all edges have settled an op, and returns the questions to send now.
-func (r *Reports) unsettled(op protocol.FeedSeq, excluded map[string]bool, now time.Time) (all bool, asks []protocol.NodeReport) {
+// checkSettled reports whether all edges have settled an op, and returns the questions to send now.
+func (r *Reports) checkSettled(op protocol.FeedSeq, excluded map[string]bool, now time.Time) (all bool, asks []protocol.NodeReport) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	q := r.questions[op.Feed]
 	if q == nil {
-		q = &question{lacking: map[string]vclock.Seq{}, settled: map[string]vclock.Seq{}}
+		q = &settledAnswers{lacking: map[string]vclock.Seq{}, settled: map[string]vclock.Seq{}}
 		r.questions[op.Feed] = q
 	}
 	q.used = now
 	var lagging []string
 	var pause time.Duration
 	for name, h := range r.heard {
-		if !h.StatesOps || !sweep.WritesTo(h, op.Space) || excluded[name] {
+		if !h.StatesOps || !sweep.EdgeWritesTo(h, op.Space) || excluded[name] {
 			continue
 		}
 		pause += askEach
@@ -87,6 +88,6 @@ func (r *Reports) noteSettled(report *protocol.NodeReport) {
 
 // dropOldQuestions forgets the feeds that nobody waits for; r.mu is held.
 func (r *Reports) dropOldQuestions() {
-	maps.DeleteFunc(r.questions, func(_ protocol.Feed, q *question) bool { return time.Since(q.used) > questionKept })
-	maps.DeleteFunc(r.questioned, func(_ string, at time.Time) bool { return time.Since(at) > questionKept })
+	maps.DeleteFunc(r.questions, func(_ protocol.Feed, q *settledAnswers) bool { return time.Since(q.used) > settledAnswersKept })
+	maps.DeleteFunc(r.questioned, func(_ string, at time.Time) bool { return time.Since(at) > settledAnswersKept })
 }

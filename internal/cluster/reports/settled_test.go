@@ -14,7 +14,7 @@ import (
 func TestPruningWaitsForEachEdgeToApplyIt(t *testing.T) {
 	t.Parallel()
 	now := time.Now()
-	r := Reports{heard: map[string]health.Heard{}, questions: map[protocol.Feed]*question{}}
+	r := Reports{heard: map[string]health.Heard{}, questions: map[protocol.Feed]*settledAnswers{}}
 	for name, report := range map[string]protocol.NodeReport{
 		"till": {StatesOps: true}, "old": {}, "elsewhere": {StatesOps: true, Spaces: "office"}, "excluded": {StatesOps: true},
 	} {
@@ -36,7 +36,7 @@ func TestPruningWaitsForEachEdgeToApplyIt(t *testing.T) {
 	} {
 		now = now.Add(step.after)
 		r.noteSettled(&protocol.NodeReport{Node: "till", Settled: []protocol.FeedSeq{step.answer}})
-		settled, asks := r.unsettled(op, map[string]bool{"excluded": true}, now)
+		settled, asks := r.checkSettled(op, map[string]bool{"excluded": true}, now)
 		asked := len(asks) == 1 && asks[0].Node == "till" && slices.Equal(asks[0].Settled, []protocol.FeedSeq{op})
 		if settled != step.settled || asked != step.asked || len(asks) > 0 != asked {
 			t.Errorf("%s: unsettled() = %v, %+v", step.what, settled, asks)

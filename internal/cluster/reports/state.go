@@ -63,7 +63,7 @@ func (r *Reports) Using(edges []service.EdgeStatus, spaces []string) []service.E
 		r.mu.Unlock()
 		return !slices.ContainsFunc(spaces, func(space string) bool {
 			if reported {
-				return sweep.WritesTo(h, space)
+				return sweep.EdgeWritesTo(h, space)
 			}
 			if excluded[space] == nil {
 				excluded[space] = r.cfg.Excluded(space)

@@ -6,20 +6,21 @@ import (
 	"github.com/causeway-sync/causeway/protocol"
 )
 
-// isNew reports whether this node knows of no node of its cluster that has run a release before 0.8.0.
-func (r *Reports) isNew() bool { return r.cfg.Mark != nil && !r.cfg.Mark.Upgraded() }
+// clusterIsNew reports whether this node knows of no node of its cluster that has run a release before 0.8.0.
+func (r *Reports) clusterIsNew() bool { return r.cfg.Mark != nil && !r.cfg.Mark.Upgraded() }
 
-// takeMark takes another node's word on that. A node of 0.7.0 never says that the cluster is new.
-func (r *Reports) takeMark(isNew bool) {
+// markUpgradedUnlessNew marks the cluster as upgraded, unless another node has said that the cluster is new. A node of
+// 0.7.0 never says that the cluster is new.
+func (r *Reports) markUpgradedUnlessNew(isNew bool) {
 	if !isNew && r.cfg.Mark != nil {
 		r.cfg.Mark.MarkUpgraded()
 	}
 }
 
-// exchangeMark lets this node and one of its edges both know that the cluster is upgraded, if either does.
-func (r *Reports) exchangeMark(report protocol.NodeReport) {
-	r.takeMark(report.NewCluster)
-	if !report.NewCluster || r.isNew() || report.Core != r.cfg.Node {
+// exchangeUpgradeMark lets this node and one of its edges both know that the cluster is upgraded, if either does.
+func (r *Reports) exchangeUpgradeMark(report protocol.NodeReport) {
+	r.markUpgradedUnlessNew(report.NewCluster)
+	if !report.NewCluster || r.clusterIsNew() || report.Core != r.cfg.Node {
 		return
 	}
 	data, err := protocol.AppendMessage(nil, protocol.NodeReport{Node: report.Node, Core: r.cfg.Node, Upgraded: true})

@@ -47,9 +47,9 @@ type Registration struct {
 	Listed time.Time `json:"listed,omitzero"`
 }
 
-// Reading leaves out the feeds of all spaces that cannot read a space which the node had at the time existed. Such a feed has
-// listed its spaces since then, and still has no position in this one.
-func (feeds Feeds) Reading(existed time.Time) Feeds {
+// ThatCanRead returns the feeds that may be able to read their space. existed is a time at which the node had the space. A
+// feed of all spaces is left out if it has listed its spaces since then, and still has no position in this space.
+func (feeds Feeds) ThatCanRead(existed time.Time) Feeds {
 	return slices.DeleteFunc(slices.Clone(feeds), func(f Feed) bool { return !f.listed.IsZero() && f.listed.After(existed) })
 }
 

@@ -46,8 +46,8 @@ type Awaited struct {
 	At      time.Time
 }
 
-// Owed reports whether the feed has yet to deliver an op, or the op's large values.
-func (f *Feed) Owed(op vclock.Dot) bool {
+// Owes reports whether the feed has yet to deliver an op, or the op's large values.
+func (f *Feed) Owes(op vclock.Dot) bool {
 	return !f.Position.Covers(op) || slices.ContainsFunc(f.Awaited, func(a Awaited) bool { return a.Op == op })
 }
 
@@ -57,9 +57,9 @@ type Feeds []Feed
 // Passed reports whether every feed has delivered all that a version covers.
 func (feeds Feeds) Passed(version vclock.Vector) bool { return len(feeds.Behind(version)) == 0 }
 
-// Await reports whether a feed waits for a large value of a session, in an op that a version covers. The value may be lost, so
-// a wait counts only until the op is [MaxSilence] old.
-func (feeds Feeds) Await(id string, version vclock.Vector, now time.Time) bool {
+// AwaitLargeValue reports whether a feed waits for a large value of a session, in an op that a version covers. The
+// value may be lost, so a wait counts only until the op is [MaxSilence] old.
+func (feeds Feeds) AwaitLargeValue(id string, version vclock.Vector, now time.Time) bool {
 	name, _ := session.NameOf(id)
 	counts := func(a Awaited) bool { return a.Session == name && version.Covers(a.Op) && now.Sub(a.At) < MaxSilence }
 	return slices.ContainsFunc(feeds, func(f Feed) bool { return slices.ContainsFunc(f.Awaited, counts) })
@@ -139,11 +139,11 @@ func feedIn(r session.Reader, space, name string, doc *session.Document) (*Feed,
 	if err := json.Unmarshal(doc.Context, &stored); err != nil {
 		return nil, fmt.Errorf("read the position of feed %s: %w", name, err)
 	}
-	began, err := knownPart(r, space, stored.Began)
+	began, err := readableVersion(r, space, stored.Began)
 	if err != nil {
 		return nil, err
 	}
-	position, err := knownPart(r, space, stored.Since)
+	position, err := readableVersion(r, space, stored.Since)
 	return &Feed{Name: name, Made: doc.CreatedAt, Began: began, Position: position, Awaited: awaitedIn(stored.Awaited), stored: doc.UpdatedAt}, err
 }
 
@@ -164,8 +164,8 @@ func awaitedIn(list json.RawMessage) (awaited []Awaited) {
 	return awaited
 }
 
-// knownPart returns as much of a stored version as the node can read. Too small a version only keeps content for longer.
-func knownPart(r session.Reader, space string, stored any) (vclock.Vector, error) {
+// readableVersion returns as much of a stored version as the node can read. Too small a version only keeps content for longer.
+func readableVersion(r session.Reader, space string, stored any) (vclock.Vector, error) {
 	token, _ := stored.(string)
 	version, err := session.ParseVersion(token)
 	if err != nil { // any client may write to the context

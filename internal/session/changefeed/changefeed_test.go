@@ -55,8 +55,8 @@ func TestAwaitedValueHoldsOnlyItsSession(t *testing.T) {
 		t.Fatalf("Live = %v, %v", feeds, err)
 	}
 	got := []bool{
-		feeds[0].Owed(op), feeds.Await("s", version, now),
-		feeds[0].Owed(session.DotsOf(version)[0]), feeds.Await("other", version, now), feeds.Await("s", version, now.Add(changefeed.MaxSilence)),
+		feeds[0].Owes(op), feeds.AwaitLargeValue("s", version, now),
+		feeds[0].Owes(session.DotsOf(version)[0]), feeds.AwaitLargeValue("other", version, now), feeds.AwaitLargeValue("s", version, now.Add(changefeed.MaxSilence)),
 	}
 	if want := []bool{true, true, false, false, false}; !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)

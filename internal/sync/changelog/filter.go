@@ -37,11 +37,11 @@ type Filter struct {
 	// KeyClock is the time by which Redis keys expire.
 	KeyClock keyexpiry.Clock
 
-	sessions map[string]*filtered
+	sessions map[string]*filteredSession
 }
 
-// filtered is what a [Filter] has read of one session.
-type filtered struct {
+// filteredSession is what a [Filter] has read of one session.
+type filteredSession struct {
 	session.Source
 	withheld bool // the session has expired, and the reader has no claim to its content
 	expired  bool
@@ -52,8 +52,8 @@ type filtered struct {
 	lacking  map[vclock.Dot]bool        // by op: whether one of its large values has yet to arrive
 }
 
-// After returns a function that filters the changes which shown gives.
-func (f *Filter) After(shown func(*session.Op) (session.Change, error)) func(*session.Op) (session.Change, error) {
+// Wrap returns a function that calls shown for the change of an op, and then filters that change.
+func (f *Filter) Wrap(shown func(*session.Op) (session.Change, error)) func(*session.Op) (session.Change, error) {
 	return func(op *session.Op) (session.Change, error) {
 		c, err := shown(op)
 		if err == nil {
@@ -87,7 +87,7 @@ func (f *Filter) InSession(changes []session.Change) error {
 
 // apply filters c, the change of op.
 func (f *Filter) apply(op *session.Op, c *session.Change) error {
-	owed := f.Feed != nil && f.Feed.Owed(op.Dot)
+	owed := f.Feed != nil && f.Feed.Owes(op.Dot)
 	if !showsContent(c) || owed && !f.Feed.Began.Covers(op.Dot) {
 		return nil
 	}
@@ -131,7 +131,7 @@ func dropContent(c *session.Change) {
 	}
 }
 
-func (f *Filter) session(id string) (*filtered, error) {
+func (f *Filter) session(id string) (*filteredSession, error) {
 	if s := f.sessions[id]; s != nil {
 		return s, nil
 	}
@@ -139,7 +139,7 @@ func (f *Filter) session(id string) (*filtered, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &filtered{Source: session.Source{Reader: f.Reader, Space: f.Space, Session: id, Head: m}, lacking: map[vclock.Dot]bool{}}
+	s := &filteredSession{Source: session.Source{Reader: f.Reader, Space: f.Space, Session: id, Head: m}, lacking: map[vclock.Dot]bool{}}
 	s.keys = keyexpiry.Check{Source: &s.Source, Clock: f.KeyClock}
 	if f.Feed != nil {
 		s.owedKeys = keyexpiry.Check{Source: &s.Source, Clock: keyexpiry.Clock{Now: f.Feed.Made, Past: true}}
@@ -172,7 +172,7 @@ func expiredBefore(m *session.Head, feed *changefeed.Feed) bool {
 }
 
 // expiredWith is [session.Source.ExpiredWith] for any applied op.
-func (s *filtered) expiredWith(op *session.Op) (ended vclock.Vector, reused bool, _ error) {
+func (s *filteredSession) expiredWith(op *session.Op) (ended vclock.Vector, reused bool, _ error) {
 	if !s.Head.WasCleared() {
 		return ended, false, nil
 	}
@@ -183,9 +183,9 @@ func (s *filtered) expiredWith(op *session.Op) (ended vclock.Vector, reused bool
 	return s.ExpiredWith(op)
 }
 
-// dropReplaced takes the values out of a change that the session no longer has, or whose Redis key has expired. Deletions stay,
-// so a follower's copy still ends up equal to the context.
-func (f *Filter) dropReplaced(s *filtered, keys *keyexpiry.Check, op *session.Op, c *session.Change) error {
+// dropReplaced removes values from a change: those that the session no longer has, and those whose Redis key has
+// expired. Deletions stay, so a follower's copy still ends up equal to the context.
+func (f *Filter) dropReplaced(s *filteredSession, keys *keyexpiry.Check, op *session.Op, c *session.Change) error {
 	if x, edits := op.Body.(session.Edit); edits {
 		replaced, err := f.memoryReplaced(s, op, &x)
 		if replaced {
@@ -198,13 +198,13 @@ func (f *Filter) dropReplaced(s *filtered, keys *keyexpiry.Check, op *session.Op
 	}
 	left := *op
 	if x, adjusts := op.Body.(session.Adjust); adjusts {
-		changes, err := f.adjustmentsLeft(s, keys, x.Changes)
+		changes, err := f.remainingAdjustments(s, keys, x.Changes)
 		left.Body = session.Adjust{Changes: changes}
 		c.Context = session.ChangeOf(&left).Context
 		return err
 	}
 	written, _ := session.LeavesOf(op.Body)
-	leaves, err := f.leavesLeft(s, keys, op, written)
+	leaves, err := f.remainingLeaves(s, keys, op, written)
 	if err != nil || len(leaves) == len(written) {
 		return err
 	}
@@ -216,7 +216,7 @@ func (f *Filter) dropReplaced(s *filtered, keys *keyexpiry.Check, op *session.Op
 	return nil
 }
 
-func (f *Filter) leavesLeft(s *filtered, keys *keyexpiry.Check, op *session.Op, written []session.Leaf) (left []session.Leaf, _ error) {
+func (f *Filter) remainingLeaves(s *filteredSession, keys *keyexpiry.Check, op *session.Op, written []session.Leaf) (left []session.Leaf, _ error) {
 	for _, l := range written {
 		// LangGraph's earlier checkpoints are read from the changes, until they are pruned.
 		if !l.Deleted && !strings.HasPrefix(l.Path+"/", "/"+session.GraphMember+"/") {
@@ -226,7 +226,7 @@ func (f *Filter) leavesLeft(s *filtered, keys *keyexpiry.Check, op *session.Op, 
 			}
 			gone, err := keys.Hides(l.Path)
 			if err == nil && !gone {
-				gone, err = f.replaced(s, op, l.Value, reg)
+				gone, err = f.isValueReplaced(s, op, l.Value, reg)
 			}
 			if err != nil {
 				return nil, err
@@ -240,8 +240,9 @@ func (f *Filter) leavesLeft(s *filtered, keys *keyexpiry.Check, op *session.Op, 
 	return left, nil
 }
 
-// replaced reports whether a register has lost the value that op wrote, and all that has taken its place is readable here.
-func (f *Filter) replaced(s *filtered, op *session.Op, value []byte, reg conflict.Register) (bool, error) {
+// isValueReplaced reports whether a register has lost the value that op wrote, and this node can read all values that have
+// isValueReplaced it.
+func (f *Filter) isValueReplaced(s *filteredSession, op *session.Op, value []byte, reg conflict.Register) (bool, error) {
 	if slices.ContainsFunc(reg.Values, func(v conflict.Value) bool { return v.Dot == op.Dot || bytes.Equal(v.Data, value) }) {
 		return false, nil
 	}
@@ -264,7 +265,7 @@ func isRetry(r session.Reader, op *session.Op, other vclock.Dot) (bool, error) {
 }
 
 // lacksValue reports whether a large value of an op has yet to arrive.
-func (f *Filter) lacksValue(s *filtered, dot vclock.Dot) (bool, error) {
+func (f *Filter) lacksValue(s *filteredSession, dot vclock.Dot) (bool, error) {
 	lacking, known := s.lacking[dot]
 	if known {
 		return lacking, nil
@@ -283,7 +284,7 @@ func (f *Filter) lacksValue(s *filtered, dot vclock.Dot) (bool, error) {
 }
 
 // memoryReplaced reports whether an edit has written an item of a store which a later edit has replaced.
-func (f *Filter) memoryReplaced(s *filtered, op *session.Op, x *session.Edit) (bool, error) {
+func (f *Filter) memoryReplaced(s *filteredSession, op *session.Op, x *session.Edit) (bool, error) {
 	at, live, err := session.LocateMessage(s.Reader, s.Space, s.Session, s.Head, x.Message)
 	if err != nil || !live {
 		return false, err
@@ -296,12 +297,12 @@ func (f *Filter) memoryReplaced(s *filtered, op *session.Op, x *session.Edit) (b
 	if err != nil || edits.Redacted {
 		return false, err
 	}
-	return f.replaced(s, op, x.Content, edits.Content)
+	return f.isValueReplaced(s, op, x.Content, edits.Content)
 }
 
-// adjustmentsLeft leaves out the additions to a deleted counter, and the insertions of elements that their set has lost.
+// remainingAdjustments leaves out the additions to a deleted counter, and the insertions of elements that their set has lost.
 // The removal of such an element stays, without the element.
-func (f *Filter) adjustmentsLeft(s *filtered, keys *keyexpiry.Check, changes []session.Adjustment) (left []session.Adjustment, _ error) {
+func (f *Filter) remainingAdjustments(s *filteredSession, keys *keyexpiry.Check, changes []session.Adjustment) (left []session.Adjustment, _ error) {
 	for _, a := range changes {
 		stands, err := s.stillHas(a)
 		if err != nil {
@@ -323,7 +324,7 @@ func (f *Filter) adjustmentsLeft(s *filtered, keys *keyexpiry.Check, changes []s
 }
 
 // stillHas reports whether the session has the counter or the element of an adjustment.
-func (s *filtered) stillHas(a session.Adjustment) (bool, error) {
+func (s *filteredSession) stillHas(a session.Adjustment) (bool, error) {
 	if a.Kind == session.CounterAdd {
 		if _, known := s.counts[a.Path]; !known {
 			counter, _, err := session.ReadNamed(s.Reader, session.NamedKey(s.Space, s.Session, session.RecCounter, a.Path), conflict.DecodeCounter)

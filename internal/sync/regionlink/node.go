@@ -81,7 +81,7 @@ type Config struct {
 	// Unfilled says that the store was empty at a start, and has not been level with the other regions since.
 	Unfilled bool
 	// Mark is exchanged with the other regions. It may be nil.
-	Mark sweep.Mark
+	Mark sweep.UpgradeMark
 }
 
 // Node is a core node's part in the exchange with other regions.

@@ -10,7 +10,8 @@ import (
 	"github.com/causeway-sync/causeway/protocol/replica"
 )
 
-// relabelWaits has when the sweep first met each entry, by [Host.Ran]: those of the previous pass, and those of this one.
+// relabelWaits has the time, by [Host.Ran], at which the sweep first met each [session.AwaitedRelabel]. before has the
+// entries of the previous pass, and now has those of this pass.
 type relabelWaits struct {
 	before, now map[session.AwaitedRelabel]time.Duration
 }

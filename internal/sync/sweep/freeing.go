@@ -15,9 +15,11 @@ import (
 //  2. No edge can make the old value count again. An edge that was cut off may bring the first try of the request that has
 //     replaced the value, or the message for an upload. The core waits for its edges. An edge relies on the core's copy,
 //     and asks the core before it frees what the core never got.
-//  3. No running backup needs it. The snapshot of the store sees to that for small values, and package filekeeper for files.
+// 3. No running backup needs it. The snapshot of the store ensures that for small values, and package filekeeper for
+// files.
 //
-// Only erasing, clearing and redacting override the rule. Nodes and the simulator gather the facts, and this package decides.
+// Only erasing, clearing and redacting override the rule. Nodes and the simulator gather the facts, and the functions
+// here decide.
 
 // FreeingSession has the facts about a session in which something was replaced. The functions are called only if they matter.
 type FreeingSession struct {
@@ -37,13 +39,13 @@ func (s FreeingSession) MayFree() (bool, error) {
 }
 
 // KnowsEnoughToFree reports whether a node has all that was written to a space until some time ago. Only a core node calls edgesHeard,
-// which must report that no edge of the space [Lags] behind that time.
+// which must report that no edge of the space lags behind that time; see [EdgeLags].
 func KnowsEnoughToFree(whole completeness.Wholeness, ago time.Duration, core bool, edgesHeard func() bool) bool {
 	return whole.Knows(ago, false) && (!core || edgesHeard())
 }
 
-// Lags reports whether, by its last report, an edge may still have writes that it made until a moment.
-func Lags(h health.Heard, moment time.Time) bool {
+// EdgeLags reports whether an edge may still have unsent writes from a moment or earlier. h is the edge's last report.
+func EdgeLags(h health.Heard, moment time.Time) bool {
 	return sentThrough(h) <= uint64(max(moment.UnixMilli(), 0))
 }
 
@@ -53,17 +55,17 @@ type FreeingWait struct {
 	Stored time.Duration // also before the last start, by the wall clock
 }
 
-// MaySend reports whether the edge may still send the op. It will not if it has reported since that nothing is left to send.
-// Without a report it is given up after [health.ReportKept], which is also when a report is dropped.
+// MaySend reports whether the edge may still send the op. It will not if a later report says that the edge has nothing
+// left to send. An edge without a report is given up after [health.ReportKept], which is also when a report is dropped.
 func (w FreeingWait) MaySend(h health.Heard, reported bool, now time.Time) bool {
 	if !reported {
 		return w.Stored <= health.ReportKept
 	}
-	return h.Backlog > 0 || Lags(h, now.Add(-w.Seen))
+	return h.Backlog > 0 || EdgeLags(h, now.Add(-w.Seen))
 }
 
-// WritesTo reports whether an edge can write to a space while it is cut off.
-func WritesTo(h health.Heard, space string) bool {
+// EdgeWritesTo reports whether an edge can write to a space while it is cut off.
+func EdgeWritesTo(h health.Heard, space string) bool {
 	return h.Spaces == "" || strings.Contains(","+h.Spaces+",", ","+space+",")
 }
 

@@ -39,7 +39,7 @@ func (s *Settling) Answer(r session.Reader, asked []protocol.FeedSeq) (settled [
 		if _, waits := s.applied[q.Feed]; waits || len(s.applied) >= protocol.MaxSettled {
 			continue
 		}
-		now, err := s.look(r, q)
+		now, err := s.readAppliedFeed(r, q)
 		if err != nil {
 			return nil, err
 		}
@@ -56,7 +56,7 @@ func (s *Settling) Answer(r session.Reader, asked []protocol.FeedSeq) (settled [
 	return settled, nil
 }
 
-func (s *Settling) look(r session.Reader, q protocol.FeedSeq) (now appliedFeed, _ error) {
+func (s *Settling) readAppliedFeed(r session.Reader, q protocol.FeedSeq) (now appliedFeed, _ error) {
 	heads, err := replica.Heads(r, q.Space)
 	if err != nil {
 		return now, err

@@ -33,7 +33,7 @@ func (s *Sweep) forgetUnneeded() {
 	round.from.At = max(round.from.At, 1)
 	fresh := lookUp(s, s.forgetting.Fresh)
 	s.repeatIfFull(len(fresh))
-	if len(fresh) > 0 || s.forgetting.Keeps(ran) && len(s.overFrom(round.from, math.MaxInt64, 1)) > 0 {
+	if len(fresh) > 0 || s.forgetting.Keeps(ran) && len(s.listOverFrom(round.from, math.MaxInt64, 1)) > 0 {
 		s.noteOver(fresh, ran)
 	}
 
@@ -41,7 +41,7 @@ func (s *Sweep) forgetUnneeded() {
 	if ran < round.next || by == 0 {
 		return
 	}
-	batch := s.overFrom(round.from, by, SweepBatch)
+	batch := s.listOverFrom(round.from, by, SweepBatch)
 	if s.failed {
 		return
 	}
@@ -57,7 +57,7 @@ func (s *Sweep) forgetUnneeded() {
 	*round = unneededRound{from: session.Over{At: cmp.Or(round.left, by+1)}, next: ran + s.Grace/roundsPerGrace}
 }
 
-func (s *Sweep) overFrom(from session.Over, by uint64, limit int) []session.Over {
+func (s *Sweep) listOverFrom(from session.Over, by uint64, limit int) []session.Over {
 	return lookUp(s, func(r session.Reader) ([]session.Over, error) { return session.ListOverFrom(r, from, by, limit) })
 }
 
@@ -90,8 +90,8 @@ func (s *Sweep) forgetIfUnneeded(expired []session.Over, ran time.Duration) (cou
 	return count
 }
 
-// feedsPassed reports whether all change feeds of a space have delivered what a version covers of a session. The node has
-// had the space for at least the time had.
+// feedsPassed reports whether all change feeds of a space have delivered what a version covers of a session. had is the
+// least time for which the node has had the space.
 func (s *Sweep) feedsPassed(space, id string, version vclock.Vector, had time.Duration) bool {
 	now := time.UnixMilli(int64(s.Host.Cutoff()))
 	feeds, known := s.feeds[space]
@@ -104,6 +104,6 @@ func (s *Sweep) feedsPassed(space, id string, version vclock.Vector, had time.Du
 		}
 		session.Assign(&s.feeds, space, feeds)
 	}
-	feeds = feeds.Reading(now.Add(s.Grace/2 - had)) // the margin is for a feed that reads at a node which is behind this one
-	return feeds.Passed(version) && !feeds.Await(id, version, now)
+	feeds = feeds.ThatCanRead(now.Add(s.Grace/2 - had)) // the margin is for a feed that reads at a node which is behind this one
+	return feeds.Passed(version) && !feeds.AwaitLargeValue(id, version, now)
 }

@@ -18,8 +18,8 @@ func Upgraded(r session.Reader) (bool, error) {
 	return mark != nil || damaged, err
 }
 
-// Mark is a running node's copy of the mark of [MarkUpgraded]. Any goroutine may use it.
-type Mark interface {
+// UpgradeMark is a running node's copy of the mark of [MarkUpgraded]. Any goroutine may use it.
+type UpgradeMark interface {
 	Upgraded() bool
 	MarkUpgraded()
 }
