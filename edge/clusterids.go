@@ -50,14 +50,15 @@ func (l *coreLink) admitCore(ctx context.Context, core string, ask link.Asker) e
 }
 
 // A question to a neighbour has the edge's [clusterid.Hello] in a header, and the answer has the neighbour's ids. Edges of
-// 0.7.0 send neither. A stranger gets the status 409.
+// 0.7.0 send neither. An edge of another cluster gets the status 409.
 const (
 	helloHeader = "Causeway-Hello"
 	idsHeader   = "Causeway-Cluster"
 )
 
-// do sends a request to a neighbour, and returns no response of an edge of another cluster.
-func (n *near) do(req *http.Request) (*http.Response, error) {
+// sendWithHello sends a request to a neighbour. It returns [membership.ErrOtherCluster] if the neighbour belongs to another
+// cluster.
+func (n *near) sendWithHello(req *http.Request) (*http.Response, error) {
 	_, refused := n.refusedAt.Load(req.URL.Host)
 	hello, err := n.ids.Hello(refused)
 	if err != nil {
@@ -84,7 +85,7 @@ func (n *near) do(req *http.Request) (*http.Response, error) {
 	return res, nil
 }
 
-// compareCluster returns [membership.ErrOtherCluster] for the question of a stranger.
+// compareCluster returns [membership.ErrOtherCluster] for a request from an edge of another cluster.
 func (n *near) compareCluster(w http.ResponseWriter, r *http.Request) error {
 	text := r.Header.Get(helloHeader)
 	if text == "" {

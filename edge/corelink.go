@@ -35,7 +35,7 @@ type coreLink struct {
 	signals    *link.SignalWire
 	sync       *node.Sync
 	statements *statements
-	questions  questions
+	questions  settledQuestions
 	away       awayList
 
 	// The configuration decides whether the link has these.

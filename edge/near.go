@@ -151,7 +151,7 @@ func (n *near) post(ctx context.Context, addr string, question []byte, alone boo
 	}
 	req.Header.Set("Content-Type", wireType)
 	req.Close = n.justRenewed()
-	res, err := n.do(req)
+	res, err := n.sendWithHello(req)
 	if err != nil {
 		return nil, err
 	}

@@ -67,7 +67,7 @@ func (n *near) AskFile(ctx context.Context, name string, ask protocol.FileAsk) (
 	}
 	req.ContentLength, req.Close = int64(len(data)), n.justRenewed()
 	req.Header.Set("Content-Type", wireType)
-	res, err := n.do(req)
+	res, err := n.sendWithHello(req)
 	if err != nil {
 		return part, err
 	}

@@ -79,7 +79,7 @@ func (l *coreLink) tellReport(ctx context.Context, core string, reports *health.
 	report.Core = core
 	_, report.AwayHash = l.away.get()
 	report.Rollouts = slices.DeleteFunc(l.node.Rollouts().InUse(), func(u protocol.RolloutUse) bool { return !l.reaches(u.Space) })
-	report.Settled, err = l.settled(settling)
+	report.Settled, err = l.settledAnswers(settling)
 	if err != nil {
 		return err
 	}

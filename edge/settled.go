@@ -9,20 +9,20 @@ import (
 	"github.com/causeway-sync/causeway/protocol"
 )
 
-// questions has what core nodes have asked by [protocol.NodeReport.Settled] since the last report.
-type questions struct {
+// settledQuestions has what core nodes have asked by [protocol.NodeReport.Settled] since the last report.
+type settledQuestions struct {
 	mu    sync.Mutex // guards asked
 	asked []protocol.FeedSeq
 }
 
-// add drops what does not fit into a report, because the core asks again.
-func (q *questions) add(asked []protocol.FeedSeq) {
+// add queues questions for the next report. It drops those that do not fit, because the core asks again.
+func (q *settledQuestions) add(asked []protocol.FeedSeq) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	q.asked = append(q.asked, asked[:min(len(asked), protocol.MaxSettled-len(q.asked))]...)
 }
 
-func (q *questions) take() (asked []protocol.FeedSeq) {
+func (q *settledQuestions) take() (asked []protocol.FeedSeq) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	asked, q.asked = q.asked, nil
@@ -37,8 +37,8 @@ func (l *coreLink) newSettling() *sweep.Settling {
 	return &sweep.Settling{Node: l.cfg.Node, Carries: carries, CoreHolds: l.node.CoreHolds}
 }
 
-// settled returns the answers for the next report.
-func (l *coreLink) settled(s *sweep.Settling) (answers []protocol.FeedSeq, _ error) {
+// settledAnswers returns the answers for the next report.
+func (l *coreLink) settledAnswers(s *sweep.Settling) (answers []protocol.FeedSeq, _ error) {
 	err := l.node.View(func(r session.Reader) (err error) {
 		answers, err = s.Answer(r, l.questions.take())
 		return err
