@@ -12,8 +12,9 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// Answers tell a client what it has seen, in [parse.HeaderAfter]. The client sends that with its writes at other nodes. A
-// node that lacks a part of it stores it with the new messages, which are then listed after all that the client had seen.
+// Answers tell a client what it has seen, in [parse.HeaderAfter]. The client sends that version with its writes at
+// other nodes. A node that lacks a part of the version stores the version with the new messages, which are then listed
+// after all that the client had seen.
 
 const (
 	maxAfterVersions = 256     // in one request
@@ -59,8 +60,8 @@ func (a *api) seenByClient(r *http.Request, space string) (*vclock.Vector, error
 	return &seen, nil
 }
 
-// dropMetVersion takes the client's version out of a command if this node has all of it.
-func (a *api) dropMetVersion(ctx context.Context, cmd *session.Command) {
+// dropVersionIfHeld takes the client's version out of a command if this node has all of it.
+func (a *api) dropVersionIfHeld(ctx context.Context, cmd *session.Command) {
 	if cmd.Saw == nil {
 		return
 	}
@@ -70,8 +71,8 @@ func (a *api) dropMetVersion(ctx context.Context, cmd *session.Command) {
 	}
 }
 
-// tellShown sets [parse.HeaderAfter] for messages that were just read. last is the op of the last one.
-func (a *api) tellShown(ctx context.Context, w http.ResponseWriter, space, id string, last vclock.Dot) error {
+// setAfterForRead sets [parse.HeaderAfter] for messages that were just read. last is the op of the last one.
+func (a *api) setAfterForRead(ctx context.Context, w http.ResponseWriter, space, id string, last vclock.Dot) error {
 	held, err := a.svc.Held(ctx, space, id)
 	if err == nil {
 		setAfter(w, a.token(space, id, held, ""), last)
@@ -79,12 +80,12 @@ func (a *api) tellShown(ctx context.Context, w http.ResponseWriter, space, id st
 	return err
 }
 
-// tellMessagesShown is [api.tellShown] for a page.
-func (a *api) tellMessagesShown(ctx context.Context, w http.ResponseWriter, space, id string, page []session.Message) error {
+// setAfterForPage is [api.setAfterForRead] for a page.
+func (a *api) setAfterForPage(ctx context.Context, w http.ResponseWriter, space, id string, page []session.Message) error {
 	if len(page) == 0 {
 		return nil
 	}
-	return a.tellShown(ctx, w, space, id, page[len(page)-1].Dot)
+	return a.setAfterForRead(ctx, w, space, id, page[len(page)-1].Dot)
 }
 
 // setAfter sets [parse.HeaderAfter]. The last op stands for a version that is too long: a node that has that op has all

@@ -50,7 +50,7 @@ func (a *api) copySession(w http.ResponseWriter, r *http.Request, space, id stri
 		return badPage(err)
 	}
 	if origins {
-		showOrigins(&part)
+		addOrigins(&part)
 	}
 	return exchange.Reply(w, http.StatusOK, &part)
 }

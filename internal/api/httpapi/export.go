@@ -80,8 +80,8 @@ func (a *api) listExport(_ http.ResponseWriter, r *http.Request) (any, error) {
 	return list, badPage(err)
 }
 
-// download is one answer to GET /v1/export.
-type download struct {
+// exportDownload is one answer to GET /v1/export.
+type exportDownload struct {
 	*api
 	query  service.ExportQuery
 	dates  excerpt.Range
@@ -95,7 +95,7 @@ func (a *api) export(w http.ResponseWriter, r *http.Request) error {
 		return problem.New("not_found", "this node does not export")
 	}
 	q := parse.NewQuery(r)
-	d := download{api: a, query: readExportQuery(q), format: q.OneOf("as", "causeway", excerpt.CSV, excerpt.JSONLines)}
+	d := exportDownload{api: a, query: readExportQuery(q), format: q.OneOf("as", "causeway", excerpt.CSV, excerpt.JSONLines)}
 	d.query.Limit, d.dates = service.MaxPage, excerpt.Range{From: d.query.From, Until: q.Time("until")}
 	if !d.dates.Until.IsZero() && d.dates.Until.Before(d.dates.From) {
 		q.Fail("until", "a time that is not before from")
@@ -114,7 +114,7 @@ func (a *api) export(w http.ResponseWriter, r *http.Request) error {
 	return d.send(w, r)
 }
 
-func (d *download) send(w http.ResponseWriter, r *http.Request) error {
+func (d *exportDownload) send(w http.ResponseWriter, r *http.Request) error {
 	list, err := d.firstList(r.Context())
 	if err != nil {
 		return err
@@ -123,7 +123,7 @@ func (d *download) send(w http.ResponseWriter, r *http.Request) error {
 	if len(list.Withheld) > 0 {
 		w.Header().Add(headerNotCovered, fmt.Sprintf("sessions with other people's words: %d, which GET /v1/sessions lists as withheld", len(list.Withheld)))
 	}
-	out := &prefixed{Writer: exchange.Download(w), prefix: excerpt.RowHeader(d.format)}
+	out := &prefixWriter{Writer: exchange.Download(w), prefix: excerpt.RowHeader(d.format)}
 	for {
 		for _, entry := range list.Sessions {
 			if err := d.sendSession(out, r, entry); gone(err) != nil {
@@ -142,7 +142,7 @@ func (d *download) send(w http.ResponseWriter, r *http.Request) error {
 }
 
 // firstList returns the first page of the list. For a person it joins all pages, because the headers count what is withheld.
-func (d *download) firstList(ctx context.Context) (service.ExportList, error) {
+func (d *exportDownload) firstList(ctx context.Context) (service.ExportList, error) {
 	list, err := d.eraser.ListExport(ctx, d.query)
 	for err == nil && list.Next != "" && excerpt.SelectsPerson(d.query.Label) {
 		var page service.ExportList
@@ -153,13 +153,13 @@ func (d *download) firstList(ctx context.Context) (service.ExportList, error) {
 	return list, err
 }
 
-// prefixed writes a prefix with the first bytes, so that an earlier error can still be the answer.
-type prefixed struct {
+// prefixWriter holds a prefix back until the first write. Until then the handler can still answer with an error.
+type prefixWriter struct {
 	io.Writer
 	prefix string
 }
 
-func (p *prefixed) Write(b []byte) (int, error) {
+func (p *prefixWriter) Write(b []byte) (int, error) {
 	if _, err := io.WriteString(p.Writer, p.prefix); err != nil {
 		return 0, err
 	}
@@ -167,7 +167,7 @@ func (p *prefixed) Write(b []byte) (int, error) {
 	return p.Writer.Write(b)
 }
 
-func (d *download) setHeaders(h http.Header, gaps service.ExportGaps) {
+func (d *exportDownload) setHeaders(h http.Header, gaps service.ExportGaps) {
 	h.Set("Content-Type", "application/jsonl")
 	if d.format == excerpt.CSV {
 		h.Set("Content-Type", "text/csv; charset=utf-8")
@@ -193,7 +193,7 @@ func (d *download) setHeaders(h http.Header, gaps service.ExportGaps) {
 }
 
 // sendSession holds one session in memory, and counts that memory against the client.
-func (d *download) sendSession(out io.Writer, r *http.Request, entry excerpt.Entry) error {
+func (d *exportDownload) sendSession(out io.Writer, r *http.Request, entry excerpt.Entry) error {
 	hold := d.budget.Hold(access.ClientOf(r))
 	defer hold.Release()
 	ctx := service.WithCopyLabel(r.Context(), d.query.Label)
@@ -214,7 +214,7 @@ func (d *download) sendSession(out io.Writer, r *http.Request, entry excerpt.Ent
 	return err
 }
 
-func (d *download) readWhole(ctx context.Context, hold *limits.Hold, space, id string) (whole session.Copy, _ error) {
+func (d *exportDownload) readWhole(ctx context.Context, hold *limits.Hold, space, id string) (whole session.Copy, _ error) {
 	for reserve := hold.Stretch; whole.Session == nil || whole.Next != ""; reserve = hold.Grow {
 		part, err := d.svc.Copy(ctx, space, id, whole.Next, service.MaxPage)
 		if err != nil {
@@ -228,14 +228,14 @@ func (d *download) readWhole(ctx context.Context, hold *limits.Hold, space, id s
 		if err := reserve(pageCopies * size); err != nil {
 			return whole, err
 		}
-		showOrigins(&part)
+		addOrigins(&part)
 		whole.Append(&part)
 	}
 	return whole, nil
 }
 
 // encode returns the lines of a session, which may be none.
-func (d *download) encode(ctx context.Context, entry excerpt.Entry, id string, whole *session.Copy) ([]byte, error) {
+func (d *exportDownload) encode(ctx context.Context, entry excerpt.Entry, id string, whole *session.Copy) ([]byte, error) {
 	space := entry.Space
 	if excerpt.IsRowFormat(d.format) {
 		if service.HoldsOwnState(whole.Session.ID, whole.Session.Labels) {
@@ -266,8 +266,8 @@ func (d *download) encode(ctx context.Context, entry excerpt.Entry, id string, w
 	return append(line, '\n'), err
 }
 
-// showOrigins gives the messages of a copy their origins. A copy leaves those out, because they mean nothing in another cluster.
-func showOrigins(part *session.Copy) {
+// addOrigins gives the messages of a copy their origins. A copy leaves those out, because they mean nothing in another cluster.
+func addOrigins(part *session.Copy) {
 	for i := range part.Messages {
 		m := &part.Messages[i].Message
 		m.Origin = string(m.Dot.Origin)

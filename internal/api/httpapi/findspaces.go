@@ -165,7 +165,7 @@ func (f *spaceFinder) searchMessagesOf(ctx context.Context, match *spaceMatch) e
 		match.Unfinished = true
 		return nil
 	}
-	for _, why := range found.Omitted { // of the other spaces, the client's own search tells
+	for _, why := range found.Omitted { // for a space with hits, the client's own search reports this
 		if !slices.Contains(f.answer.Omitted, why) {
 			f.answer.Omitted = append(f.answer.Omitted, why)
 		}
@@ -183,7 +183,7 @@ func (f *spaceFinder) compareNamesOf(ctx context.Context, match *spaceMatch) (er
 	}
 	list := service.ListQuery{Label: cmp.Or(asked.Query, asked.Label), From: asked.From, Until: asked.Until, Limit: 1}
 	if key, _, isLabel := strings.Cut(list.Label, "="); isLabel && key != "" {
-		match.LabelledAt, _, err = f.latest(ctx, space, list, maxSearched, &listSearch{})
+		match.LabelledAt, _, err = f.findLatestMatch(ctx, space, list, maxSearched, &listSearch{})
 	}
 	if err != nil || asked.Names == "" || asked.Query == "" {
 		return err
@@ -194,10 +194,10 @@ func (f *spaceFinder) compareNamesOf(ctx context.Context, match *spaceMatch) (er
 		wanted.words = append(wanted.words, cmp.Or(strings.TrimFunc(word, unicode.IsPunct), word))
 	}
 	if asked.Names == "all" {
-		match.NamedAt, _, err = f.latest(ctx, space, list, maxSearched, &wanted)
+		match.NamedAt, _, err = f.findLatestMatch(ctx, space, list, maxSearched, &wanted)
 		return err
 	}
-	at, stopped, err := f.latest(ctx, space, list, latestNames, &wanted)
+	at, stopped, err := f.findLatestMatch(ctx, space, list, latestNames, &wanted)
 	if stopped {
 		f.answer.Older = true
 	} else {
@@ -226,9 +226,10 @@ func (f *spaceFinder) lastActivity(ctx context.Context, space, name string) (tim
 	return doc.UpdatedAt, nil
 }
 
-// latest returns the last activity of the first conversation in a list whose name and labels have the wanted words, or the
-// zero time. If the list goes on after most sessions, it reports that it has stopped, with the time of the last one.
-func (f *spaceFinder) latest(ctx context.Context, space string, list service.ListQuery, most int, wanted *listSearch) (
+// findLatestMatch returns the last activity of the first conversation in a list whose name and labels have the wanted
+// words, or the zero time. The parameter most bounds the sessions that are compared. If the list is longer, stopped is
+// true, and at is the time of the last compared session.
+func (f *spaceFinder) findLatestMatch(ctx context.Context, space string, list service.ListQuery, most int, wanted *listSearch) (
 	at time.Time, stopped bool, _ error,
 ) {
 	for compared := 0; compared < most; {

@@ -162,7 +162,7 @@ func (a *api) listChanges(w http.ResponseWriter, r *http.Request, space, id stri
 	if id != "" && len(changes) > 0 {
 		last, err := vclock.ParseDot(changes[len(changes)-1].Dot)
 		if err == nil {
-			err = a.tellShown(r.Context(), w, space, id, last)
+			err = a.setAfterForRead(r.Context(), w, space, id, last)
 		}
 		if err != nil {
 			return err

@@ -60,7 +60,7 @@ func (a *api) getMessage(w http.ResponseWriter, r *http.Request, space, id strin
 	if err != nil {
 		return err
 	}
-	if err := a.tellShown(r.Context(), w, space, id, msg.Dot); err != nil {
+	if err := a.setAfterForRead(r.Context(), w, space, id, msg.Dot); err != nil {
 		return err
 	}
 	a.shorten(space, id, &msg.Version)
@@ -129,7 +129,7 @@ func (a *api) listMessages(w http.ResponseWriter, r *http.Request, space, id str
 	if err != nil {
 		return badPage(err)
 	}
-	if err := a.tellMessagesShown(r.Context(), w, space, id, msgs); err != nil {
+	if err := a.setAfterForPage(r.Context(), w, space, id, msgs); err != nil {
 		return err
 	}
 	if !withSaid && wantsWholeTail(w, &mq, brief, len(msgs), next) {

@@ -40,7 +40,7 @@ func (a *api) modelListing(ctx context.Context, w http.ResponseWriter, space, id
 	if err != nil {
 		return nil, badPage(err)
 	}
-	if err := a.tellMessagesShown(ctx, w, space, id, p.Messages); err != nil {
+	if err := a.setAfterForPage(ctx, w, space, id, p.Messages); err != nil {
 		return nil, err
 	}
 	page := modelPage{System: p.System, Next: p.Next, Tokens: p.Tokens, LastRole: p.Last, Open: p.Open, Left: p.Left, Missing: p.MissingFiles}

@@ -143,7 +143,7 @@ func (a *api) writeAll(w http.ResponseWriter, r *http.Request, cmds []session.Co
 		name, _ := session.NameOf(cmd.Session)
 		stay.gaps.Filling = stay.gaps.Filling || a.glance(cmd.Space, name).gaps.Filling
 		a.compare(w, r, cmd.Space, cmd.Session, &stay)
-		a.dropMetVersion(r.Context(), cmd)
+		a.dropVersionIfHeld(r.Context(), cmd)
 		if cmd.IfMatch != nil {
 			if whole, err := a.svc.Covers(r.Context(), cmd.Space, cmd.Session, *cmd.IfMatch); !whole && err == nil { // the write reports a fault
 				unmet = cmd

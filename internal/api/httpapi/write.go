@@ -88,7 +88,7 @@ func (a *api) carryOut(r *http.Request, cmd session.Command, level service.Durab
 	if err := a.checkSizes(cmd.Do); err != nil {
 		return service.Answer{}, err
 	}
-	a.dropMetVersion(r.Context(), &cmd)
+	a.dropVersionIfHeld(r.Context(), &cmd)
 	write := a.svc.Write
 	if r.PathValue("rollout") != "" {
 		write = a.svc.WriteRollout
