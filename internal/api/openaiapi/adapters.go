@@ -120,7 +120,7 @@ func answeredQuestionOf(input []session.Draft) []resent.Item {
 	return lastQuestionOf(input)
 }
 
-// lostByChain reports whether the error of a read says that a chain has expired, or may say that it was cleared.
-func lostByChain(id string, err error) bool {
+// chainIsGone reports whether the error of a read says that a chain has expired, or may say that it was cleared.
+func chainIsGone(id string, err error) bool {
 	return isChain(id) && (absent(err) || errors.Is(err, session.ErrSessionExpired))
 }

@@ -16,7 +16,7 @@ import (
 // ids, so the question is found by its texts. If several messages have those texts, a note in any of them counts.
 
 // readCaptions remembers the texts of a question that has a picture or file.
-func (b *backlog) readCaptions(question *session.Message) {
+func (b *unansweredQuestions) readCaptions(question *session.Message) {
 	parts, _ := modelapi.Elements(question.Content)
 	output, _ := modelapi.Elements(fieldsOf(question.More)["output"])
 	isFile := func(part json.RawMessage) bool { return fieldsOf(part)["text"] == nil }
@@ -33,7 +33,7 @@ func (b *backlog) readCaptions(question *session.Message) {
 }
 
 // readNotes finds the notes in the history that the model has got.
-func (b *backlog) readNotes(history []json.RawMessage) {
+func (b *unansweredQuestions) readNotes(history []json.RawMessage) {
 	if len(b.captions) == 0 {
 		return
 	}
@@ -44,8 +44,8 @@ func (b *backlog) readNotes(history []json.RawMessage) {
 	}
 }
 
-// lostFile reports whether the model has got a note for a picture or file of a question.
-func (b *backlog) lostFile(id string) bool {
+// fileWasLeftOut reports whether the model has got a note for a picture or file of a question.
+func (b *unansweredQuestions) fileWasLeftOut(id string) bool {
 	texts, hasFile := b.captions[id]
 	return hasFile && slices.ContainsFunc(b.noted, func(words string) bool {
 		return !slices.ContainsFunc(texts, func(text string) bool { return !strings.Contains(words, text) })

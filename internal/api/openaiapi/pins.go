@@ -9,8 +9,9 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 )
 
-// addPins makes fitting keep the pinned messages of a turn's session in a history that the client has resent. It pins the
-// first item with the same words. A message that the history lacks, as after an edit, goes behind the leading system messages.
+// addPins marks the pinned messages of a turn's session in a history that the client has resent, so that they stay when
+// the history is shortened for the model. For each message it pins the first item with the same words. A message that
+// the history lacks, as after an edit, goes behind the leading system messages.
 func (e *Endpoint) addPins(ctx context.Context, t *turn) error {
 	q := session.Query{Model: true, Tokens: 1, KeepInstructions: true, SkipAway: true} // the least that a model gets
 	page, err := e.node.ModelView(service.WithMarks(ctx, 0), t.cmd.Space, t.cmd.Session, q)

@@ -30,7 +30,7 @@ func (e *Endpoint) mayAnswer(ctx context.Context, t *turn) error {
 	if err := e.findAsker(ctx, t, doc.Labels); err != nil {
 		return err
 	}
-	if err := e.readBacklog(ctx, t, &doc); err != nil || !takenOver(&doc) {
+	if err := e.findUnansweredQuestions(ctx, t, &doc); err != nil || !takenOver(&doc) {
 		return err
 	}
 	if err := e.commit(ctx, t, nil, nil, ""); err != nil && !errors.Is(err, session.ErrMessageExists) { // a retry has the same ids

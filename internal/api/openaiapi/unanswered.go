@@ -26,8 +26,8 @@ import (
 // leaves the list when a model has got each such question and has answered. Package copies does the same for a retry at a
 // site that lacked the question.
 
-// backlog is what a turn knows of the unanswered questions of its session.
-type backlog struct {
+// unansweredQuestions is what a turn knows of the unanswered questions of its session.
+type unansweredQuestions struct {
 	version   string          // of the session, when the questions were read
 	listed    bool            // the session has the label of [waiting.Failed]
 	hasRoom   bool            // for that label
@@ -41,18 +41,18 @@ type backlog struct {
 	noted    []string            // the texts of the messages in which the model has got a note for a picture or file
 }
 
-// remaining returns the questions that still wait behind a record.
-func (b *backlog) remaining(rec *record) []string {
+// remaining returns the questions that still wait once the response with this record is stored.
+func (b *unansweredQuestions) remaining(rec *record) []string {
 	if !b.listed && !b.failed { // staff have dealt with them
 		return nil
 	}
-	ids := slices.DeleteFunc(slices.Clone(b.questions), func(id string) bool { return rec.answered() && b.dealsWith(id) })
+	ids := slices.DeleteFunc(slices.Clone(b.questions), func(id string) bool { return rec.answered() && b.answerCovers(id) })
 	return ids[:min(len(ids), latestMessages)] // the oldest are enough to keep the session on the list
 }
 
-// dealsWith reports whether the turn's answer ends the wait of a question.
-func (b *backlog) dealsWith(id string) bool {
-	return b.covered[id] || b.inView[id] && (b.keptIDs == nil || slices.Contains(b.keptIDs, id)) && !b.lostFile(id)
+// answerCovers reports whether the turn's answer ends the wait of a question.
+func (b *unansweredQuestions) answerCovers(id string) bool {
+	return b.covered[id] || b.inView[id] && (b.keptIDs == nil || slices.Contains(b.keptIDs, id)) && !b.fileWasLeftOut(id)
 }
 
 // leaveOutUnanswered takes the earlier questions that no response has as its input out of a turn's view. A server may refuse such
@@ -80,8 +80,8 @@ func (e *Endpoint) leaveOutUnanswered(ctx context.Context, t *turn) error {
 	return nil
 }
 
-// keepQuestion stores the input of a turn that the models have failed with an error, and returns the error for the client.
-func (e *Endpoint) keepQuestion(r *run, t *turn, why error) error {
+// storeUnansweredQuestion stores the input of a turn for which all models have failed. It returns the error for the client.
+func (e *Endpoint) storeUnansweredQuestion(r *run, t *turn, why error) error {
 	stopped := r.left() || r.work.Err() != nil
 	if !t.store || isChain(t.at.session) || stopped || e.Explain(why).Status < http.StatusInternalServerError {
 		return why
@@ -124,9 +124,9 @@ func (t *turn) markUnanswered(rename func(id string) string) {
 	}
 }
 
-// labelWaiting returns the command that puts a turn's session on the waiting list or takes it off, if the commit of rec is to
-// do either. rec may be nil.
-func (e *Endpoint) labelWaiting(ctx context.Context, t *turn, rec *record) []session.Command {
+// waitingListCommands returns the command that puts a turn's session on the waiting list or takes it off. The caller commits
+// the command with rec. The result is nil if the list does not change. rec may be nil.
+func (e *Endpoint) waitingListCommands(ctx context.Context, t *turn, rec *record) []session.Command {
 	b, patch := &t.backlog, t.cmd
 	switch {
 	case b.failed && !b.listed && !b.hasRoom:
@@ -146,9 +146,10 @@ func (e *Endpoint) labelWaiting(ctx context.Context, t *turn, rec *record) []ses
 	return []session.Command{patch}
 }
 
-// readBacklog finds the unanswered questions of a turn's session, and removes from the turn's input what an earlier attempt
-// has stored. It runs before the model is asked, and again before the commit, because a question may arrive from another site.
-func (e *Endpoint) readBacklog(ctx context.Context, t *turn, doc *session.Document) error {
+// findUnansweredQuestions finds the unanswered questions of a turn's session, and removes from the turn's input what an
+// earlier attempt has stored. It runs before the model is asked, and again before the commit, because a question may
+// arrive from another site.
+func (e *Endpoint) findUnansweredQuestions(ctx context.Context, t *turn, doc *session.Document) error {
 	b := &t.backlog
 	if isChain(t.at.session) || b.version == doc.Version {
 		return nil
@@ -181,17 +182,17 @@ func (e *Endpoint) readBacklog(ctx context.Context, t *turn, doc *session.Docume
 			t.view.question = append(t.view.question, encode(itemsOf("", messageOf(&t.input[i]))[0]))
 		}
 	}
-	taken, err := e.takeStored(ctx, t, u.open)
+	taken, err := e.dropStoredInput(ctx, t, u.open)
 	if err != nil || len(taken) == 0 || !first {
 		return err
 	}
-	t.view.showOnce(taken, getsSession && slices.Equal(taken, u.last[max(len(u.last)-len(taken), 0):]))
+	t.view.dropRepeatedQuestion(taken, getsSession && slices.Equal(taken, u.last[max(len(u.last)-len(taken), 0):]))
 	return nil
 }
 
-// showOnce keeps a model from getting a retried question twice. taken are the stored messages that the input repeats, and
-// endsView says that the view's part of the session ends with them.
-func (v *view) showOnce(taken []string, endsView bool) {
+// dropRepeatedQuestion keeps a model from getting a retried question twice. taken are the stored messages that the
+// input repeats, and endsView says that the view's part of the session ends with them.
+func (v *view) dropRepeatedQuestion(taken []string, endsView bool) {
 	v.unsaved = slices.DeleteFunc(v.unsaved, func(d session.Draft) bool { return slices.Contains(taken, d.ID) })
 	if !endsView {
 		return
@@ -267,9 +268,10 @@ func (e *Endpoint) readStillWaiting(ctx context.Context, t *turn, closer string,
 	return nil
 }
 
-// takeStored removes the items from a turn's input that an earlier attempt has stored, and returns the ids of those messages.
-// open are the candidates. With an idempotency key, it also finds a message behind which the chat has gone on.
-func (e *Endpoint) takeStored(ctx context.Context, t *turn, open []session.Message) (taken []string, _ error) {
+// dropStoredInput removes the items from a turn's input that an earlier attempt has stored, and returns the ids of
+// those messages.
+// open are the candidates. With an idempotency key, dropStoredInput also finds a message that later messages follow.
+func (e *Endpoint) dropStoredInput(ctx context.Context, t *turn, open []session.Message) (taken []string, _ error) {
 	var rest []session.Draft
 	for i, d := range t.input {
 		var stored session.Message
