@@ -170,7 +170,7 @@ func (c *conn) next(ctx context.Context, list []request) (replies []any, goes bo
 func (c *conn) pipeline(ctx context.Context, list []request) []any {
 	space := c.server.Spaces[c.space]
 	replies, err := c.together(ctx, batch{list: list})
-	if free, ok := errors.AsType[*unreserved](err); ok {
+	if free, ok := errors.AsType[*unreservedError](err); ok {
 		replies, err = c.takeLocks(ctx, list[0], free.locks)
 		list = list[:1]
 	}

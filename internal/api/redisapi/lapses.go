@@ -11,8 +11,8 @@ import (
 )
 
 // A key that ends before its session is hidden by the clock alone, so a change of the clock could show it again. When a command
-// finds such a key past its deadline, the node therefore stores that in the key's part. The mark repeats the deadline, so it
-// does not count against another deadline that a site has given concurrently.
+// finds such a key past its deadline, the node therefore stores that in the key's part. That mark names the deadline,
+// so it does not end a key to which another site has given a new deadline concurrently.
 
 // noteLapse notes that a command has asked for a part whose deadline has come, unless the store says so already.
 func (t *txn) noteLapse(h *held, at place) {
@@ -22,7 +22,8 @@ func (t *txn) noteLapse(h *held, at place) {
 }
 
 // lacksMark reports whether a part's deadline has come, and should be marked so. A mark is a write, and would prolong a session
-// that has an idle time. There it is written only for a deadline that was set while the clocks disagreed.
+// that has an idle time. In such a session the mark is written only for a deadline that was set while the clocks
+// disagreed.
 func (t *txn) lacksMark(h *held, member string) bool {
 	p := h.parts[member]
 	return p.kind() != kindNone && t.lapsed(p) && p.Lapsed != p.Until && (!h.idle || p.deadline().Doubt > 0)

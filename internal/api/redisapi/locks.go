@@ -52,11 +52,11 @@ type lock struct {
 	ask protocol.ClaimAsk // without the step and the asker; its mark is 0 if the key is no lock now
 }
 
-// unreserved ends a transaction without effect, because its first command needs the core for these free keys.
-type unreserved struct{ locks []lock }
+// unreservedError ends a transaction without effect, because its first command needs the core for these free keys.
+type unreservedError struct{ locks []lock }
 
-func (*unreserved) Error() string { return errUnreserved.Error() }
-func (*unreserved) Unwrap() error { return errUnreserved }
+func (*unreservedError) Error() string { return errUnreserved.Error() }
+func (*unreservedError) Unwrap() error { return errUnreserved }
 
 // reservation is what the core has reserved for one command.
 type reservation struct {
@@ -102,7 +102,7 @@ func (p *part) currentMark() int64 {
 	return p.Lock
 }
 
-// beginLocks is called before a command writes keys because they are free. It returns [unreserved] if the core has to
+// beginLocks is called before a command writes keys because they are free. It returns [unreservedError] if the core has to
 // be asked first.
 func (t *txn) beginLocks(keys ...[]byte) error {
 	w := &t.locks
@@ -133,7 +133,7 @@ func (t *txn) beginLocks(keys ...[]byte) error {
 		}
 		free[l.key] = l
 	}
-	need := &unreserved{}
+	need := &unreservedError{}
 	for _, key := range slices.Sorted(maps.Keys(free)) { // in one order, so that two commands do not wait for each other
 		need.locks = append(need.locks, free[key])
 	}
@@ -206,7 +206,7 @@ func (c *conn) takeLocks(ctx context.Context, r request, free []lock) (replies [
 			}
 		}
 		replies, err = c.together(ctx, batch{list: []request{r}, reservation: res})
-		again, ok := errors.AsType[*unreserved](err)
+		again, ok := errors.AsType[*unreservedError](err)
 		if !ok {
 			return replies, err
 		}
@@ -267,7 +267,8 @@ func (c *conn) confirmLock(ctx context.Context, l writtenLock, res *reservation)
 	return err
 }
 
-// renewLock asks the core for a new deadline, for as long as the writes that arrive meanwhile leave the lock its value.
+// renewLock asks the core for a new deadline until the core grants it. It returns errLockLost if a write that arrives
+// meanwhile changes the lock's value.
 func (c *conn) renewLock(ctx context.Context, l lock) error {
 	by, mark := rand.Text(), l.ask.Lock.Mark
 	wait := newLockWaiter()
