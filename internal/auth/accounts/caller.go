@@ -34,8 +34,8 @@ func (r *Rule) Identify(conn net.Conn) *Caller {
 	return c
 }
 
-// IdentifyAt is [Rule.Identify] for a server that shows only the addresses of a connection, and that ends a connection
-// which was reset by itself.
+// IdentifyAt is [Rule.Identify] for a server that shows only the addresses of a connection, and that itself ends each
+// connection which was reset.
 func (r *Rule) IdentifyAt(local, remote net.Addr) *Caller {
 	if r == nil || r.unsupported != nil {
 		return nil
