@@ -7,16 +7,16 @@ import (
 	"time"
 )
 
-// This file ends work when the token that allowed it is revoked or expires. Every way into a node uses it for
-// requests and connections that last.
+// This file ends work when the token that allowed it is revoked or expires. Each API of a node uses it for long
+// requests and for connections.
 
 // WatchEvery is the time between two checks of a token.
 const WatchEvery = time.Second
 
-// endError is the cause of a context that ended because of its token.
-type endError struct{ error }
+// tokenEndedError is the cause of a context that ended because of its token.
+type tokenEndedError struct{ error }
 
-func (e endError) Unwrap() error { return e.error }
+func (e tokenEndedError) Unwrap() error { return e.error }
 
 // WatchToken returns a context that ends when check returns an error, which is then its cause. check is called at
 // intervals of [WatchEvery] until the context ends. stop ends the context and must be called.
@@ -28,7 +28,7 @@ func WatchToken(parent context.Context, check func() error) (ctx context.Context
 	defer mu.Unlock()
 	timer = time.AfterFunc(WatchEvery, func() {
 		if err := check(); err != nil {
-			cancel(endError{err})
+			cancel(tokenEndedError{err})
 		}
 		mu.Lock()
 		defer mu.Unlock()
@@ -49,7 +49,7 @@ func TokenEnded(ctx context.Context) error {
 	if ctx.Err() == nil {
 		return nil
 	}
-	if end, ok := errors.AsType[endError](context.Cause(ctx)); ok {
+	if end, ok := errors.AsType[tokenEndedError](context.Cause(ctx)); ok {
 		return end.error
 	}
 	return nil
