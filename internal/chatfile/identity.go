@@ -14,8 +14,9 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 )
 
-// An equal name does not make two chats one. A node takes an import only if its opening has the name of the session's
-// opening, so that name has a fingerprint of the chat. The node then keeps chats apart, whoever imports them at the same time.
+// Two different chats may have the same name. A node takes an import only if the import's opening and the session's
+// opening have the same name. So the name of an opening includes a fingerprint of the chat, and the node keeps chats
+// apart even if they are imported at the same time.
 // One chat may have several fingerprints, as after an edit of its first question. [Conversation.Join] decides those cases.
 
 // ErrOtherChat says that the session of a conversation's name has another chat.
