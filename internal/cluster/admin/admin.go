@@ -98,7 +98,7 @@ func (s *Service) Run(ctx context.Context) error {
 		}
 		defer stop()
 	}
-	stop, err := bus.ServeState(s.cfg.Bus, s.cfg.Log, bus.Members, s.members)
+	stop, err := bus.ServeState(s.cfg.Bus, s.cfg.Log, bus.MembersSection, s.members)
 	if err != nil {
 		return err
 	}

@@ -15,7 +15,7 @@ const (
 	askAgain   = 50 * time.Millisecond // while a core node lacks a record
 )
 
-// members returns this node's answer for [bus.Members].
+// members returns this node's answer for [bus.MembersSection].
 func (s *Service) members(q bus.StateQuestion) (bus.CoreState, error) {
 	state := bus.CoreState{Node: s.name, Connected: s.cfg.Connected(), Seen: s.cfg.Seen.All()}
 	maps.DeleteFunc(state.Seen, func(name string, _ int64) bool { _, here := state.Connected[name]; return here })
@@ -27,7 +27,7 @@ func (s *Service) members(q bus.StateQuestion) (bus.CoreState, error) {
 
 // askMembers asks all core nodes, this one included, which nodes are connected to them.
 func (s *Service) askMembers(ctx context.Context) ([]bus.CoreState, error) {
-	states, err := bus.AskStates(ctx, s.cfg.Bus.Conn(), bus.StateQuestion{Section: bus.Members}, bus.WaitForAll(s.cfg.Cores, answerWait))
+	states, err := bus.AskStates(ctx, s.cfg.Bus.Conn(), bus.StateQuestion{Section: bus.MembersSection}, bus.WaitForAll(s.cfg.Cores, answerWait))
 	s.noteSeen(states...)
 	return states, err
 }
@@ -44,7 +44,7 @@ func (s *Service) known(ctx context.Context, records []string) (trust.Known, err
 		}
 		return known.By >= known.Of
 	}
-	states, err := bus.AskStates(ctx, s.cfg.Bus.Conn(), bus.StateQuestion{Section: bus.Members, Records: records},
+	states, err := bus.AskStates(ctx, s.cfg.Bus.Conn(), bus.StateQuestion{Section: bus.MembersSection, Records: records},
 		bus.StateWait{Until: allKnow, Timeout: answerWait, Repeat: askAgain})
 	s.noteSeen(states...)
 	return known, err

@@ -12,12 +12,12 @@ import (
 	"github.com/causeway-sync/causeway/protocol"
 )
 
-// This file receives the claims of tool calls at a core node, and sends the answers. It is the host of
-// [arbiter.Arbiter], which decides them.
+// This file receives the claims of tool calls at a core node, and sends the answers. [arbiter.Arbiter] decides the
+// claims, and this file does the IO for it.
 
 const (
-	claimWorkers  = 4
-	claimsWaiting = 256 // more are not answered: the asker goes on without the core
+	claimWorkers     = 4
+	maxWaitingClaims = 256 // more are not answered: the asker goes on without the core
 )
 
 // ClaimNode is the core node in whose name claims are answered.
@@ -43,7 +43,8 @@ type ClaimJudge struct {
 	Ready func() bool // the store is up to date with the streams
 	// Barred is [arbiter.Host.Barred]. It is nil in a cluster without certificates.
 	Barred func(edge, space string) bool
-	// Abroad takes a claim over in a cluster with regions, and reports whether it has; it may be nil.
+	// Abroad is offered each claim first in a cluster with regions. If it reports true, it answers the claim by calling
+	// then. It may be nil.
 	Abroad func(ask protocol.ClaimAsk, then func(*protocol.ClaimTold)) bool
 	Log    *slog.Logger
 }
@@ -53,9 +54,9 @@ type claimRequest struct {
 	data  []byte
 }
 
-// Run answers until ctx ends.
+// Run answers claims until ctx ends.
 func (j *ClaimJudge) Run(ctx context.Context) error {
-	work := make(chan claimRequest, claimsWaiting) // closed by nobody
+	work := make(chan claimRequest, maxWaitingClaims) // closed by nobody
 	stop, err := j.Bus.Subscribe(protocol.ClaimSubjects, func(_, reply string, data []byte) {
 		select {
 		case work <- claimRequest{reply, data}:
@@ -113,7 +114,7 @@ func (j *ClaimJudge) answer(ctx context.Context, r claimRequest) {
 func (j *ClaimJudge) Decide(ctx context.Context, ask protocol.ClaimAsk) (told *protocol.ClaimTold) {
 	ctx, cancel := context.WithTimeout(ctx, APITimeout)
 	defer cancel()
-	arbiter.Arbiter{Host: host{j, ctx}, Node: j.Node.Name()}.Decide(ask, func(decided *protocol.ClaimTold, err error) {
+	arbiter.Arbiter{Host: arbiterHost{j, ctx}, Node: j.Node.Name()}.Decide(ask, func(decided *protocol.ClaimTold, err error) {
 		if told = decided; err != nil && ctx.Err() == nil {
 			j.Log.Warn("claim not decided", slog.String("node", ask.Node), slog.Any("error", err))
 		}
@@ -121,21 +122,23 @@ func (j *ClaimJudge) Decide(ctx context.Context, ask protocol.ClaimAsk) (told *p
 	return told
 }
 
-// host implements [arbiter.Host] for one claim, which is decided when [arbiter.Arbiter.Decide] returns.
-type host struct {
+// arbiterHost implements [arbiter.Host] for one claim, which is decided when [arbiter.Arbiter.Decide] returns.
+type arbiterHost struct {
 	j   *ClaimJudge
 	ctx context.Context
 }
 
-func (h host) View(read func(session.Reader) error) error { return h.j.Node.View(read) }
+func (h arbiterHost) View(read func(session.Reader) error) error { return h.j.Node.View(read) }
 
-func (h host) Ready() bool { return h.j.Ready() }
+func (h arbiterHost) Ready() bool { return h.j.Ready() }
 
-func (h host) Wall() uint64 { return uint64(max(h.j.Node.Wall().UnixMilli(), 0)) }
+func (h arbiterHost) Wall() uint64 { return uint64(max(h.j.Node.Wall().UnixMilli(), 0)) }
 
-func (h host) Barred(edge, space string) bool { return h.j.Barred != nil && h.j.Barred(edge, space) }
+func (h arbiterHost) Barred(edge, space string) bool {
+	return h.j.Barred != nil && h.j.Barred(edge, space)
+}
 
-func (h host) Remind(edge string, ask protocol.ClaimAsk) {
+func (h arbiterHost) Remind(edge string, ask protocol.ClaimAsk) {
 	data, err := protocol.AppendMessage(nil, ask)
 	if err == nil {
 		err = h.j.Bus.Publish(protocol.DeliverSubject(edge), data)
@@ -145,11 +148,11 @@ func (h host) Remind(edge string, ask protocol.ClaimAsk) {
 	}
 }
 
-func (h host) Slot(subject string, then func(held []byte, seq uint64, err error)) {
+func (h arbiterHost) Slot(subject string, then func(held []byte, seq uint64, err error)) {
 	then(h.j.Bus.Slot(h.ctx, subject))
 }
 
-func (h host) TakeSlot(subject string, data []byte, expect uint64, then func(took bool)) {
+func (h arbiterHost) TakeSlot(subject string, data []byte, expect uint64, then func(took bool)) {
 	took, err := h.j.Bus.TakeSlot(h.ctx, subject, data, expect)
 	if err != nil {
 		h.j.Log.Debug("slot not taken", slog.Any("error", err))

@@ -12,9 +12,9 @@ type StateSection string
 
 // The sections.
 const (
-	Size     StateSection = "size"     // asked before the streams are resized
-	Progress StateSection = "progress" // asked before a stream is compacted
-	Members  StateSection = "members"  // asked by administration; only nodes with a certificate answer
+	SizeSection     StateSection = "size"     // asked before the streams are resized
+	ProgressSection StateSection = "progress" // asked before a stream is compacted
+	MembersSection  StateSection = "members"  // asked by administration; only nodes with a certificate answer
 )
 
 // subject is where core nodes ask for the section. Edges have no right to it.

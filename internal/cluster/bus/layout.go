@@ -83,7 +83,8 @@ func (b *Bus) checkStoredLayout() error {
 	return nil
 }
 
-// admitsLayout reports whether a core node may connect that names a layout as its user.
+// admitsLayout reports whether another core node may connect. user is the user name of its route, which encodes its
+// layout.
 func (b *Bus) admitsLayout(user string, from net.Addr) bool {
 	other, err := url.ParseQuery(user)
 	if err != nil {

@@ -13,9 +13,9 @@ const (
 	slowPatience   = 15 * time.Second
 )
 
-// AnswerProgress answers the questions for [Progress] until the bus closes.
+// AnswerProgress answers the questions for [ProgressSection] until the bus closes.
 func (b *Bus) AnswerProgress(progress func(partition int) (at Position, complete bool)) error {
-	_, err := ServeState(b, b.log, Progress, func(q StateQuestion) (CoreState, error) {
+	_, err := ServeState(b, b.log, ProgressSection, func(q StateQuestion) (CoreState, error) {
 		if q.Partition < 0 || q.Partition >= b.cfg.Partitions {
 			return CoreState{}, fmt.Errorf("unknown partition %d", q.Partition)
 		}
@@ -35,7 +35,7 @@ func (b *Bus) awaitStores(ctx context.Context, partition int, through uint64) er
 		}
 		return obstacle == nil || Unavailable(obstacle)
 	}
-	_, err := AskStates(ctx, b.nc, StateQuestion{Section: Progress, Partition: partition},
+	_, err := AskStates(ctx, b.nc, StateQuestion{Section: ProgressSection, Partition: partition},
 		StateWait{Until: decided, Timeout: compactPatience, Repeat: compactLook})
 	return errors.Join(obstacle, err)
 }

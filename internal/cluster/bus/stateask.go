@@ -13,8 +13,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/cluster/replies"
 )
 
-// backlog is how many answers may wait while [StateWait.Until] runs.
-const backlog = 512
+// maxWaitingStates is how many answers may wait while [StateWait.Until] runs.
+const maxWaitingStates = 512
 
 // StateWait says how long [AskStates] collects answers.
 type StateWait struct {
@@ -31,7 +31,7 @@ func WaitForAll(nodes int, timeout time.Duration) StateWait {
 // AskStates sends a question to all core nodes, and returns the latest answer of each node. The timeout is not an error: the caller
 // decides whether the answers are enough.
 func AskStates(ctx context.Context, nc *nats.Conn, q StateQuestion, wait StateWait) (states []CoreState, err error) {
-	inbox, answers := nc.NewInbox(), make(chan *nats.Msg, backlog) // closed by nobody
+	inbox, answers := nc.NewInbox(), make(chan *nats.Msg, maxWaitingStates) // closed by nobody
 	sub, err := nc.ChanSubscribe(inbox+".*", answers)
 	if err != nil {
 		return nil, fmt.Errorf("ask the core nodes: %w", err)
@@ -68,7 +68,8 @@ func (q StateQuestion) send(nc *nats.Conn, inbox string) error {
 	return nil
 }
 
-// collect takes a message. If that ends an answer, the answer replaces any earlier one of the same node in states.
+// collect adds a message to the parts of an answer. If the answer is then whole, the answer replaces any earlier one of
+// the same node in states.
 func (q StateQuestion) collect(states []CoreState, parts *replies.Joiner, m *nats.Msg) ([]CoreState, error) {
 	var s CoreState
 	data, whole, err := parts.Add(m)

@@ -81,9 +81,9 @@ func TestListsLargerThanAMessage(t *testing.T) {
 			state.Connected[fmt.Sprintf("%s-%060d", core, i)] = true
 		}
 		want = append(want, state)
-		b.serve(Members, func(StateQuestion) (CoreState, error) { return state, nil })
+		b.serve(MembersSection, func(StateQuestion) (CoreState, error) { return state, nil })
 	}
-	got, err := AskStates(t.Context(), b.Conn, StateQuestion{Section: Members}, WaitForAll(2, statePatience))
+	got, err := AskStates(t.Context(), b.Conn, StateQuestion{Section: MembersSection}, WaitForAll(2, statePatience))
 	slices.SortFunc(got, func(a, b CoreState) int { return strings.Compare(a.Node, b.Node) })
 	if err != nil || !reflect.DeepEqual(got, want) {
 		t.Errorf("Ask = %d answers, %v; want both, with all their nodes", len(got), err)
@@ -94,17 +94,17 @@ func TestRepeatKeepsTheLatestAnswer(t *testing.T) {
 	t.Parallel()
 	b := newStateBus(t)
 	var asked atomic.Int32
-	b.serve(Progress, func(StateQuestion) (CoreState, error) { return CoreState{Node: "a", Complete: asked.Add(1) >= 3}, nil })
+	b.serve(ProgressSection, func(StateQuestion) (CoreState, error) { return CoreState{Node: "a", Complete: asked.Add(1) >= 3}, nil })
 	complete := func(states []CoreState) bool { return len(states) == 1 && states[0].Complete }
-	got, err := AskStates(t.Context(), b.Conn, StateQuestion{Section: Progress}, StateWait{Until: complete, Timeout: statePatience, Repeat: time.Millisecond})
+	got, err := AskStates(t.Context(), b.Conn, StateQuestion{Section: ProgressSection}, StateWait{Until: complete, Timeout: statePatience, Repeat: time.Millisecond})
 	if err != nil || !complete(got) {
 		t.Errorf("Ask = %+v, %v; want one complete state", got, err)
 	}
 }
 
-func TestAskEnds(t *testing.T) {
+func TestAskStatesEnds(t *testing.T) {
 	t.Parallel()
-	b, q := newStateBus(t), StateQuestion{Section: Size}
+	b, q := newStateBus(t), StateQuestion{Section: SizeSection}
 	if got, err := AskStates(t.Context(), b.Conn, q, WaitForAll(1, 10*time.Millisecond)); err != nil || len(got) > 0 {
 		t.Errorf("without a node: %+v, %v; want no answer and no error", got, err)
 	}

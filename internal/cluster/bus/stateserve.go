@@ -9,7 +9,7 @@ import (
 	"github.com/nats-io/nats.go"
 )
 
-// StateBus carries questions and answers; see package bus.
+// StateBus carries questions and answers; [Bus] implements it.
 type StateBus interface {
 	Subscribe(subject string, handle func(subject, reply string, data []byte)) (cancel func(), err error)
 	Publish(subject string, data []byte) error

@@ -21,17 +21,17 @@ import (
 // It decides nothing about who they are: the bytes are TLS with the cluster's certificates, and the gate judges and bounds them
 // like any other connection. The bridge must use a socket for that, because the bus trusts connections from within the process.
 
-// bridge has the settings of [ServeWebSockets].
-type bridge struct {
-	nats     string        // HOST:PORT
-	patience time.Duration // for each step before the NATS server takes over
-	stall    time.Duration // for a write to the edge
-	log      *slog.Logger
+// webSocketBridge has the settings of [ServeWebSockets].
+type webSocketBridge struct {
+	nats        string        // HOST:PORT
+	stepTimeout time.Duration // for each step before the NATS server takes over
+	stall       time.Duration // for a write to the edge
+	log         *slog.Logger
 }
 
 const (
-	socketHeaderBytes = 16 << 10
-	socketStall       = time.Minute
+	socketHeaderBytes  = 16 << 10
+	socketWriteTimeout = time.Minute
 	// socketShare keeps the bridge to half of the file descriptors for clients: a connection takes three.
 	socketShare = 6
 	// tlsHandshakeRecord is the first byte that a TLS client sends.
@@ -46,13 +46,13 @@ func MaxWebSockets(descriptors uint64) int {
 
 // ServeWebSockets takes edges at l, and passes their bytes to the NATS port at natsAddr, until ctx ends.
 func ServeWebSockets(ctx context.Context, l net.Listener, natsAddr string, log *slog.Logger) error {
-	return bridge{nats: natsAddr, patience: TLSTimeout, stall: socketStall, log: log}.serve(ctx, l)
+	return webSocketBridge{nats: natsAddr, stepTimeout: TLSTimeout, stall: socketWriteTimeout, log: log}.serve(ctx, l)
 }
 
-func (b bridge) serve(ctx context.Context, l net.Listener) error {
-	acceptor := link.NewWebSocketAcceptor(b.patience)
+func (b webSocketBridge) serve(ctx context.Context, l net.Listener) error {
+	acceptor := link.NewWebSocketAcceptor(b.stepTimeout)
 	srv := &http.Server{
-		ReadTimeout: b.patience, WriteTimeout: b.patience, MaxHeaderBytes: socketHeaderBytes,
+		ReadTimeout: b.stepTimeout, WriteTimeout: b.stepTimeout, MaxHeaderBytes: socketHeaderBytes,
 		ErrorLog: process.ServerLog(b.log),
 		Handler: http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
 			edge, err := acceptor.Accept(w, req)
@@ -73,14 +73,14 @@ func (b bridge) serve(ctx context.Context, l net.Listener) error {
 }
 
 // relay passes bytes both ways until one side ends, or ctx.
-func (b bridge) relay(ctx context.Context, edge net.Conn) error {
+func (b webSocketBridge) relay(ctx context.Context, edge net.Conn) error {
 	defer edge.Close()
 	defer context.AfterFunc(ctx, func() { _ = edge.Close() })() // the reader gets the error
 	first, err := b.awaitTLS(edge)
 	if err != nil {
 		return err
 	}
-	c, err := (&net.Dialer{Timeout: b.patience}).DialContext(ctx, "tcp", b.nats)
+	c, err := (&net.Dialer{Timeout: b.stepTimeout}).DialContext(ctx, "tcp", b.nats)
 	if err != nil {
 		return err
 	}
@@ -104,9 +104,9 @@ func (b bridge) relay(ctx context.Context, edge net.Conn) error {
 const relayBuffer = 8 << 10
 
 // awaitTLS reads the first bytes of an edge, which must begin a TLS handshake. While a cluster moves
-// to certificates its NATS port also takes edges without one, and that must not hold for the world.
-func (b bridge) awaitTLS(edge net.Conn) ([]byte, error) {
-	if err := edge.SetDeadline(time.Now().Add(b.patience)); err != nil {
+// to certificates its NATS port also takes edges without one, but the public WebSocket port must not.
+func (b webSocketBridge) awaitTLS(edge net.Conn) ([]byte, error) {
+	if err := edge.SetDeadline(time.Now().Add(b.stepTimeout)); err != nil {
 		return nil, err
 	}
 	first := make([]byte, 4) // the server tells TLS from plain NATS by as many

@@ -51,7 +51,7 @@ func converse(t *testing.T, addr, request, frames string) string {
 }
 
 // listen runs a bridge for so many connections at a time, until the test ends. It returns the address.
-func listen(t *testing.T, b bridge, conns int) string {
+func listen(t *testing.T, b webSocketBridge, conns int) string {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -99,7 +99,7 @@ func (openGate) Admit(Client) *Permissions { return &Permissions{} }
 // without TLS, although the NATS port of a cluster that moves to certificates does.
 func TestWebSocketRefusesBadInput(t *testing.T) {
 	t.Parallel()
-	addr := listen(t, bridge{nats: startPlainBus(t), patience: TLSTimeout, stall: socketStall, log: slog.New(slog.DiscardHandler)}, 16)
+	addr := listen(t, webSocketBridge{nats: startPlainBus(t), stepTimeout: TLSTimeout, stall: socketWriteTimeout, log: slog.New(slog.DiscardHandler)}, 16)
 	for _, c := range []struct{ what, request, frames, status string }{
 		{"NATS without TLS", upgrade, clientFrame("CONNECT {\"name\":\"till-7\"}\r\nPING\r\n"), "101"},
 		{"a frame that is too large", upgrade, "\x82\xff\x00\x00\x00\x00\x10\x00\x00\x00\x00\x00\x00\x00", "101"},
@@ -118,7 +118,7 @@ func TestWebSocketRefusesBadInput(t *testing.T) {
 // next client then gets.
 func TestWebSocketEndsSilentConnections(t *testing.T) {
 	t.Parallel()
-	addr := listen(t, bridge{patience: 100 * time.Millisecond, log: slog.New(slog.DiscardHandler)}, 1)
+	addr := listen(t, webSocketBridge{stepTimeout: 100 * time.Millisecond, log: slog.New(slog.DiscardHandler)}, 1)
 	for _, said := range [][2]string{{"", ""}, {upgrade[:30], ""}, {upgrade, ""}, {upgrade, clientFrame("\x16")}, {upgrade, "\x82"}} {
 		converse(t, addr, said[0], said[1])
 	}
