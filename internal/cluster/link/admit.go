@@ -36,7 +36,7 @@ func (l *Link) beginAdmission(ctx context.Context, nc *nats.Conn, server string)
 	done := make(chan struct{})
 	a := admission{server: server, conn: l.conn.Load(), done: done, end: func() { cancel(); check.Wait() }}
 	check.Go(func() {
-		if l.cfg.Admit == nil || l.admit(ctx, nc, server) {
+		if l.cfg.Admit == nil || l.retryAdmission(ctx, nc, server) {
 			close(done)
 		}
 	})
@@ -62,8 +62,9 @@ func (l *Link) isConnected() bool {
 	return l.connected
 }
 
-// admit calls [Config.Admit] until that accepts the present connection, and then reports true. It reports false when ctx ends.
-func (l *Link) admit(ctx context.Context, nc *nats.Conn, server string) bool {
+// retryAdmission calls [Config.Admit] until that function accepts the present connection, and then reports true. It reports
+// false when ctx ends.
+func (l *Link) retryAdmission(ctx context.Context, nc *nats.Conn, server string) bool {
 	ask := func(ctx context.Context, subject string, data []byte) ([]byte, error) {
 		m, err := inOneMessage(ctx, nc, &nats.Msg{Subject: l.via(nc, subject), Data: data})
 		if errors.Is(err, nats.ErrNoResponders) {
@@ -107,7 +108,7 @@ func (l *Link) usable() bool {
 	return l.up && (l.cfg.Admit == nil || l.admitted == l.conn.Load())
 }
 
-// startSubscriptions starts those that do not run; l.mu is held.
+// startSubscriptions starts the subscriptions that do not run; l.mu is held.
 func (l *Link) startSubscriptions() error {
 	for _, id := range slices.Sorted(maps.Keys(l.subs)) {
 		if s := l.subs[id]; s.sub == nil && l.listens(s.subject) {
