@@ -67,7 +67,7 @@ func (c *CoreIDs) Start(ctx context.Context) error {
 	}
 	ctx = context.WithoutCancel(ctx)
 	_, err = c.Bus.Subscribe(clusterid.Subject(c.Node), func(_, reply string, data []byte) {
-		if err := c.answer(ctx, reply, data); err != nil {
+		if err := c.answerHello(ctx, reply, data); err != nil {
 			c.Log.Warn("hello of an edge not answered", slog.Any("error", err))
 		}
 	})
@@ -84,7 +84,7 @@ func (c *CoreIDs) Await(ctx context.Context) error {
 	}
 }
 
-func (c *CoreIDs) checked() bool {
+func (c *CoreIDs) isKnownToBelong() bool {
 	select {
 	case <-c.belongs:
 		return true
@@ -101,16 +101,16 @@ func (c *CoreIDs) Run(ctx context.Context) error {
 	}
 	ticks := lifecycle.Ticks(ctx, agreeEvery)
 	for {
-		_, err := c.agree(ctx, c.keep)
+		_, err := c.agreeOnIDs(ctx, c.ensureIDUnlessEmpty)
 		var retry <-chan time.Time
 		switch foreign := errors.Is(err, ErrOtherCluster); {
-		case foreign && !c.checked():
+		case foreign && !c.isKnownToBelong():
 			return err
 		case foreign:
 			c.Log.Error("another core node has the id of another cluster", slog.Any("error", err))
 		case err != nil:
 			c.Log.Debug("id of the cluster not compared", slog.Any("error", err))
-			if !c.checked() {
+			if !c.isKnownToBelong() {
 				retry = time.After(agreeRetry)
 			}
 		}
@@ -124,14 +124,15 @@ func (c *CoreIDs) Run(ctx context.Context) error {
 	}
 }
 
-// keep returns the ids as they are. Only an empty core stays without an id, so that it can take that of its edges.
-func (c *CoreIDs) keep(r session.Reader, ids clusterid.IDs) (clusterid.IDs, error) {
+// ensureIDUnlessEmpty is [CoreIDs.ensureID], except that a core without ids and without ops gets no id. Such a core can
+// then take the id of its edges.
+func (c *CoreIDs) ensureIDUnlessEmpty(r session.Reader, ids clusterid.IDs) (clusterid.IDs, error) {
 	if len(ids) == 0 {
 		if empty, err := clusterid.IsEmpty(r); empty || err != nil {
 			return nil, err
 		}
 	}
-	return c.completed(r, ids)
+	return c.ensureID(r, ids)
 }
 
 // withRoot adds the id of the root, if the node has certificates.
@@ -142,8 +143,8 @@ func (c *CoreIDs) withRoot(ids clusterid.IDs) clusterid.IDs {
 	return ids.With(c.Root)
 }
 
-// completed adds the id of the root, or a new id if there is no other.
-func (c *CoreIDs) completed(r session.Reader, ids clusterid.IDs) (clusterid.IDs, error) {
+// ensureID adds the id of the root to ids. If there is still no id, it returns a new one.
+func (c *CoreIDs) ensureID(r session.Reader, ids clusterid.IDs) (clusterid.IDs, error) {
 	ids = c.withRoot(ids)
 	if len(ids) > 0 {
 		return ids, nil
@@ -157,12 +158,12 @@ func (c *CoreIDs) completed(r session.Reader, ids clusterid.IDs) (clusterid.IDs,
 	return clusterid.IDs{id}, err
 }
 
-// refuseStranger returns [ErrOtherCluster] if the ids in the stream show no sign of belonging to this store.
-func refuseStranger(r session.Reader, agreed, own clusterid.IDs) error {
+// refuseOtherCluster returns [ErrOtherCluster] if the ids in the stream show no sign of belonging to this store.
+func refuseOtherCluster(r session.Reader, agreed, own clusterid.IDs) error {
 	if len(agreed) == 0 || len(own) == 0 || agreed.Shares(own) {
 		return nil
 	}
-	if known, err := agreed.NameFeedOf(r); known || err != nil {
+	if known, err := agreed.DerivedFromStore(r); known || err != nil {
 		return err
 	}
 	return fmt.Errorf("%w than the other core nodes. To begin empty, move the data directory away. "+
@@ -174,14 +175,15 @@ func (c *CoreIDs) Adopt(ctx context.Context, id string) (clusterid.IDs, error) {
 	if err := (clusterid.IDs{id}).Check(); err != nil {
 		return nil, err
 	}
-	return c.agree(ctx, func(_ session.Reader, ids clusterid.IDs) (clusterid.IDs, error) {
+	return c.agreeOnIDs(ctx, func(_ session.Reader, ids clusterid.IDs) (clusterid.IDs, error) {
 		return c.withRoot(ids.With(id)), nil
 	})
 }
 
-// agree gives change the ids that the stream and this node have, and puts its result into the stream and the store.
+// agreeOnIDs calls change with the ids that the stream and this node have, and writes the result to the stream and the
+// store.
 // It calls change again if another core node was faster.
-func (c *CoreIDs) agree(ctx context.Context, change func(session.Reader, clusterid.IDs) (clusterid.IDs, error)) (clusterid.IDs, error) {
+func (c *CoreIDs) agreeOnIDs(ctx context.Context, change func(session.Reader, clusterid.IDs) (clusterid.IDs, error)) (clusterid.IDs, error) {
 	ctx, cancel := context.WithTimeout(ctx, bus.APITimeout)
 	defer cancel()
 	c.mu.Lock()
@@ -194,8 +196,8 @@ func (c *CoreIDs) agree(ctx context.Context, change func(session.Reader, cluster
 		agreed, own := clusterid.IDs(inStream), *c.ids.Load()
 		var ids clusterid.IDs
 		err = c.Store.View(func(r session.Reader) (err error) {
-			if c.HasPeers && c.Root == "" || !c.checked() {
-				if err := refuseStranger(r, agreed, own); err != nil {
+			if c.HasPeers && c.Root == "" || !c.isKnownToBelong() {
+				if err := refuseOtherCluster(r, agreed, own); err != nil {
 					return err
 				}
 			}
@@ -217,15 +219,16 @@ func (c *CoreIDs) agree(ctx context.Context, change func(session.Reader, cluster
 				return nil, err
 			}
 		}
-		c.take(ctx, ids)
+		c.storeAgreedIDs(ctx, ids)
 		return ids, nil
 	}
 }
 
-// take makes the agreed ids this node's own; c.mu is held. A full disk stops nothing, because the stream has them.
-func (c *CoreIDs) take(ctx context.Context, ids clusterid.IDs) {
+// storeAgreedIDs makes the agreed ids this node's own; c.mu is held. A failed write is only logged, because the stream has the
+// ids.
+func (c *CoreIDs) storeAgreedIDs(ctx context.Context, ids clusterid.IDs) {
 	c.ids.Store(&ids)
-	if !c.checked() {
+	if !c.isKnownToBelong() {
 		close(c.belongs)
 	}
 	if slices.Equal(ids, c.stored) {
@@ -238,7 +241,7 @@ func (c *CoreIDs) take(ctx context.Context, ids clusterid.IDs) {
 	c.stored = ids
 }
 
-func (c *CoreIDs) answer(ctx context.Context, reply string, question []byte) error {
+func (c *CoreIDs) answerHello(ctx context.Context, reply string, question []byte) error {
 	var hello clusterid.Hello
 	if err := json.Unmarshal(question, &hello); err != nil {
 		return err
@@ -246,7 +249,7 @@ func (c *CoreIDs) answer(ctx context.Context, reply string, question []byte) err
 	if err := hello.IDs.Check(); err != nil {
 		return err
 	}
-	answer, err := c.compare(ctx, hello)
+	answer, err := c.judgeHello(ctx, hello)
 	if err != nil {
 		c.Log.Debug("hello of an edge not compared", slog.String("node", hello.Node), slog.Any("error", err))
 		answer = clusterid.Answer{Verdict: clusterid.NotReady}
@@ -258,21 +261,21 @@ func (c *CoreIDs) answer(ctx context.Context, reply string, question []byte) err
 	return c.Bus.Publish(reply, data)
 }
 
-// compare decides whether an edge belongs to this cluster. Most edges are answered from memory.
-func (c *CoreIDs) compare(ctx context.Context, hello clusterid.Hello) (clusterid.Answer, error) {
-	if ids := *c.ids.Load(); c.checked() && ids.Known(hello) {
+// judgeHello decides whether an edge belongs to this cluster. Most edges are answered from memory.
+func (c *CoreIDs) judgeHello(ctx context.Context, hello clusterid.Hello) (clusterid.Answer, error) {
+	if ids := *c.ids.Load(); c.isKnownToBelong() && ids.AdmitsByID(hello) {
 		return clusterid.Answer{Verdict: clusterid.Same, IDs: c.withRoot(ids)}, nil
 	}
-	if !c.checked() || !c.Complete() {
+	if !c.isKnownToBelong() || !c.Complete() {
 		return clusterid.Answer{Verdict: clusterid.NotReady}, nil
 	}
 	var same bool
-	ids, err := c.agree(ctx, func(r session.Reader, ids clusterid.IDs) (_ clusterid.IDs, err error) {
+	ids, err := c.agreeOnIDs(ctx, func(r session.Reader, ids clusterid.IDs) (_ clusterid.IDs, err error) {
 		same, err = clusterid.CoreAdmits(r, ids, hello)
 		if !same {
 			return ids, err
 		}
-		return c.completed(r, ids.With(hello.IDs...))
+		return c.ensureID(r, ids.With(hello.IDs...))
 	})
 	if !same {
 		return clusterid.Answer{Verdict: clusterid.Other}, err

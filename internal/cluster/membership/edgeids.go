@@ -88,8 +88,8 @@ func (e *EdgeIDs) Certified() bool {
 	return slices.Contains(e.record.IDs, e.Root)
 }
 
-// proofsLast is how long the proofs are used before they are read again.
-const proofsLast = time.Minute
+// proofsCachedFor is how long the proofs are used before they are read again.
+const proofsCachedFor = time.Minute
 
 // Hello returns what the edge says of itself.
 func (e *EdgeIDs) Hello(withProofs bool) (clusterid.Hello, error) {
@@ -104,7 +104,7 @@ func (e *EdgeIDs) Hello(withProofs bool) (clusterid.Hello, error) {
 	if len(h.IDs) > 0 && !withProofs {
 		return h, nil
 	}
-	if len(e.proofs) == 0 || time.Since(e.listed) > proofsLast {
+	if len(e.proofs) == 0 || time.Since(e.listed) > proofsCachedFor {
 		err := e.Store.View(func(r session.Reader) error {
 			feeds, err := e.Confirmed(r)
 			e.proofs, e.listed = clusterid.ProofsOf(feeds), time.Now()
@@ -132,9 +132,9 @@ func (e *EdgeIDs) MeetCore(ctx context.Context, core string, ask link.Asker) err
 	if e.Certified() {
 		return nil
 	}
-	hello, answer, err := e.greet(ctx, core, ask, false)
+	hello, answer, err := e.sendHello(ctx, core, ask, false)
 	if err == nil && answer.Verdict == clusterid.Other {
-		hello, answer, err = e.greet(ctx, core, ask, true)
+		hello, answer, err = e.sendHello(ctx, core, ask, true)
 	}
 	if err != nil {
 		return err
@@ -164,8 +164,8 @@ func (e *EdgeIDs) joinedOther(said clusterid.Hello, theirs clusterid.IDs) bool {
 	return said.Unused && len(theirs) > 0 && len(e.record.IDs) > 0 && !e.record.IDs.Shares(theirs)
 }
 
-// greet sends one hello. The answer has no verdict if the core node runs 0.7.0, which cannot compare.
-func (e *EdgeIDs) greet(ctx context.Context, core string, ask link.Asker, withProofs bool) (h clusterid.Hello, a clusterid.Answer, err error) {
+// sendHello sends one hello. The answer has no verdict if the core node runs 0.7.0, which cannot compare.
+func (e *EdgeIDs) sendHello(ctx context.Context, core string, ask link.Asker, withProofs bool) (h clusterid.Hello, a clusterid.Answer, err error) {
 	ctx, cancel := context.WithTimeout(ctx, helloTimeout)
 	defer cancel()
 	h, err = e.Hello(withProofs)
@@ -178,7 +178,7 @@ func (e *EdgeIDs) greet(ctx context.Context, core string, ask link.Asker, withPr
 	}
 	data, err := ask(ctx, clusterid.Subject(core), question)
 	if errors.Is(err, link.ErrNoResponder) { // the node runs 0.7.0, or it has only just opened its port
-		if err := e.awaitStart(ctx, core, ask); err != nil {
+		if err := e.checkCoreStarted(ctx, core, ask); err != nil {
 			return h, a, err
 		}
 		data, err = ask(ctx, clusterid.Subject(core), question)
@@ -192,8 +192,9 @@ func (e *EdgeIDs) greet(ctx context.Context, core string, ask link.Asker, withPr
 	return h, a, json.Unmarshal(data, &a)
 }
 
-// awaitStart returns nil if the core node answers a question that every release knows. A node listens for hellos before it does that.
-func (e *EdgeIDs) awaitStart(ctx context.Context, core string, ask link.Asker) error {
+// checkCoreStarted returns nil if the core node answers a question that every release knows. A core node listens for hellos
+// before it answers that question.
+func (e *EdgeIDs) checkCoreStarted(ctx context.Context, core string, ask link.Asker) error {
 	question, err := protocol.AppendMessage(nil, protocol.DigestAsk{Node: e.Node, Space: "default", Limit: 1, Brief: true})
 	if err != nil {
 		return err
@@ -204,7 +205,8 @@ func (e *EdgeIDs) awaitStart(ctx context.Context, core string, ask link.Asker) e
 	return nil
 }
 
-// HearNeighbour compares a neighbour's hello, and returns the ids to answer with. It returns [ErrOtherCluster] for a stranger.
+// HearNeighbour compares a neighbour's hello, and returns the ids to answer with. It returns [ErrOtherCluster] for an
+// edge of another cluster.
 func (e *EdgeIDs) HearNeighbour(ctx context.Context, theirs clusterid.Hello) (clusterid.IDs, error) {
 	own, err := e.Hello(false)
 	if err != nil {

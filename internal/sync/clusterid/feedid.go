@@ -10,7 +10,8 @@ import (
 )
 
 // A core node can hold ops before it has stored its cluster's id. If the streams are lost at that time, the node names the
-// cluster anew. It derives that id from one of its feeds, so that the other core nodes can tell it from a stranger's.
+// cluster anew. It derives that id from one of its feeds, so that the other core nodes can tell that id from the id of
+// another cluster.
 
 // FromFeed returns an id that is derived from a feed of the store. It is empty if the store has no ops.
 func FromFeed(r session.Reader) (string, error) {
@@ -20,8 +21,8 @@ func FromFeed(r session.Reader) (string, error) {
 	return "", nil
 }
 
-// NameFeedOf reports whether one of the ids is derived from a feed of the store.
-func (ids IDs) NameFeedOf(r session.Reader) (bool, error) {
+// DerivedFromStore reports whether one of the ids is derived from a feed of the store.
+func (ids IDs) DerivedFromStore(r session.Reader) (bool, error) {
 	for id, err := range feedIDs(r) {
 		if err != nil || slices.Contains(ids, id) {
 			return err == nil, err

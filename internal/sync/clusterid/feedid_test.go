@@ -24,9 +24,9 @@ func TestIDFromFeedIsKnownToHoldersOfTheFeed(t *testing.T) {
 	}
 	for store, want := range map[*syncfixture.Peer]bool{holder: true, stranger: false, empty: false} {
 		store.MustView(func(r session.Reader) error {
-			got, err := ours.With(ids[holder]).NameFeedOf(r)
+			got, err := ours.With(ids[holder]).DerivedFromStore(r)
 			if got != want {
-				t.Errorf("%v: NameFeedOf = %v, want %v", store.Feed(), got, want)
+				t.Errorf("%v: DerivedFromStore = %v, want %v", store.Feed(), got, want)
 			}
 			return err
 		})

@@ -52,8 +52,8 @@ type Answer struct {
 	IDs     IDs     `json:"ids,omitempty"` // with Same
 }
 
-// Known reports whether a core with these ids admits an edge without a look at its store.
-func (ids IDs) Known(h Hello) bool {
+// AdmitsByID reports whether a core with these ids admits an edge without a look at its store.
+func (ids IDs) AdmitsByID(h Hello) bool {
 	return len(ids) > 0 && (h.Unused || ids.Shares(h.IDs.With(h.AdoptionID())))
 }
 
@@ -62,7 +62,7 @@ func (ids IDs) Known(h Hello) bool {
 // An empty core is either rebuilt, or belongs to a new cluster. The edges of a rebuilt core call it at the addresses that
 // they have always had. An edge that comes from another cluster has been given new ones.
 func CoreAdmits(r session.Reader, ids IDs, h Hello) (bool, error) {
-	if h.Unused || ids.Known(h) {
+	if h.Unused || ids.AdmitsByID(h) {
 		return true, nil
 	}
 	if len(ids) == 0 && h.SameAddresses {
@@ -73,8 +73,9 @@ func CoreAdmits(r session.Reader, ids IDs, h Hello) (bool, error) {
 	return holdsAny(r, h.Proofs)
 }
 
-// NeighbourAdmits reports whether an edge that says own of itself syncs with a neighbour. An edge that was moved may be a
-// stranger at its site, so it draws no unused store into its cluster.
+// NeighbourAdmits reports whether an edge syncs with a neighbour. own is the edge's hello, and h is the neighbour's. An
+// edge that was moved may belong to another cluster than its new site, so no unused store joins the cluster of such an
+// edge.
 func NeighbourAdmits(r session.Reader, own, h Hello) (bool, error) {
 	switch {
 	case own.IDs.Shares(h.IDs):
