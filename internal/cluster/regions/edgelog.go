@@ -64,8 +64,8 @@ type edgeChange struct {
 	compared time.Time // when all fields were last compared
 }
 
-// tellEdges answers a question of another region with one page.
-func (s *Service) tellEdges(to, ask string, now time.Time) edgesTold {
+// answerEdgesPage answers a question of another region with one page.
+func (s *Service) answerEdgesPage(to, ask string, now time.Time) edgesTold {
 	l := &s.edges
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -157,7 +157,7 @@ func (l *edgeLog) changesAfter(cursor, to string, guarded bool) edgesTold {
 		case c.gone:
 			record.Gone = true
 		case guarded:
-			record.Status = withheld(&c.edge)
+			record.Status = restrictedStatus(&c.edge)
 		default:
 			record.Status = &c.edge
 		}
@@ -172,8 +172,9 @@ func (l *edgeLog) changesAfter(cursor, to string, guarded bool) edgesTold {
 	return told
 }
 
-// withheld is all that a region learns of an edge if its tokens may not read the status here.
-func withheld(e *service.EdgeStatus) *service.EdgeStatus {
+// restrictedStatus returns the part of an edge's status that a region gets if that region's tokens may not read the status
+// here.
+func restrictedStatus(e *service.EdgeStatus) *service.EdgeStatus {
 	return &service.EdgeStatus{Node: e.Node, Version: e.Version, Heard: e.Heard, Core: e.Core, State: e.State, Contact: e.Contact, Stale: e.Stale,
 		Sync: e.Sync, BehindSince: e.BehindSince, Condition: e.Condition, Degraded: []service.EdgeMode{}, Withheld: true}
 }
@@ -199,7 +200,7 @@ func (l *edgeLog) usesAfter(name, to string) edgesTold {
 	return told
 }
 
-// record has only the rollouts in spaces that the asking region holds; l.mu is held.
+// record returns the wire form of an edge, with only the rollouts in spaces that the asking region holds; l.mu is held.
 func (l *edgeLog) record(e *service.EdgeStatus, to string) edgeRecord {
 	return edgeRecord{Node: e.Node, Core: e.Core, Heard: e.Heard, Uses: usesHeldBy(l.placed, to, e.Rollouts)}
 }

@@ -60,7 +60,7 @@ func (x *exchange) poll(after time.Duration, lost int) int {
 		if x.old && strings.HasPrefix(ask, cursorMark) {
 			ask = ""
 		}
-		data, err := json.Marshal(x.teller.tellEdges(x.asker, ask, x.now))
+		data, err := json.Marshal(x.teller.answerEdgesPage(x.asker, ask, x.now))
 		must(x.t, errors.Join(err, json.Unmarshal(data, &told)))
 		page++
 		x.sent += len(told.Edges)
@@ -162,7 +162,7 @@ func TestAPinWithholdsTheReportsOfEdges(t *testing.T) {
 	x := newExchange(t, 1)
 	x.edges[0].Degraded = []service.EdgeMode{{Name: "writes_held_back", Detail: "space patients"}}
 	for _, ask := range []string{cursorMark, ""} {
-		data, err := json.Marshal(x.teller.tellEdges("us", ask, x.now))
+		data, err := json.Marshal(x.teller.answerEdgesPage("us", ask, x.now))
 		must(t, err)
 		if text := string(data); strings.Contains(text, "patients") || strings.Contains(text, "Main Street") || !strings.Contains(text, "shop") {
 			t.Errorf("the answer to %q: %s", ask, text)

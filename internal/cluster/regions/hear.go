@@ -62,7 +62,7 @@ func (s *Service) answer(to string, m trust.Message) error {
 	case filesSubject:
 		return reply(s, m, func(ask filesAsk) (filesTold, error) { return s.tellFiles(to, ask) })
 	case edgesSubject:
-		return reply(s, m, func(ask string) (edgesTold, error) { return s.tellEdges(to, ask, time.Now()), nil })
+		return reply(s, m, func(ask string) (edgesTold, error) { return s.answerEdgesPage(to, ask, time.Now()), nil })
 	case erasuresSubject:
 		return reply(s, m, func(ask erasure.Ask) (erasure.Told, error) { return s.tellErasures(to, ask) })
 	case tallySubject:
