@@ -126,7 +126,7 @@ func (r *Relay) pass(name, subject string, m *nats.Msg) error {
 		case trust.ReadySubject:
 			return r.tellReady(asked)
 		case trust.VouchSubject:
-			return r.tellVouchers(who, asked)
+			return r.answerVouchAsk(who, asked)
 		case clusterid.Subject(r.Own.Who.Name):
 			return r.Bus.Conn().PublishRequest(subject, m.Reply, m.Data)
 		}

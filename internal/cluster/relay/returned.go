@@ -56,8 +56,8 @@ func (r *Relay) passReturnedFrame(who trust.Identity, m trust.Message) (out trus
 	return trust.Message{}, r.answer(m.Reply, trust.StreamAnswer{Stream: stream, Seq: max(expected, 1)})
 }
 
-// tellVouchers answers a [trust.VouchAsk].
-func (r *Relay) tellVouchers(who trust.Identity, m trust.Message) error {
+// answerVouchAsk answers a [trust.VouchAsk].
+func (r *Relay) answerVouchAsk(who trust.Identity, m trust.Message) error {
 	var ask trust.VouchAsk
 	if err := json.Unmarshal(m.Data, &ask); err != nil {
 		return fmt.Errorf("question for vouchers: %w", err)
