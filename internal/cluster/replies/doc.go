@@ -7,4 +7,6 @@
 // If an answer cannot be sent, the asker gets an empty message with the reason in a header, and does not wait for its timeout.
 //
 // Parts are sent without flow control, and none is sent again. A list that grows with the history needs pages instead.
+//
+// [IsWrongSequence] reads the error code in JetStream's reply to a publication.
 package replies
