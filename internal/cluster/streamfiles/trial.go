@@ -22,7 +22,7 @@ import (
 
 var buildTrial = disk.Trial{Modules: "nats-server " + server.VERSION, Run: tryServer}
 
-// CheckBuild returns [disk.ErrUnfit] if this package cannot encrypt and compact the logs of this build's NATS server.
+// CheckBuild returns [disk.ErrUnfitBuild] if this package cannot encrypt and compact the logs of this build's NATS server.
 // See [disk.Trial.Check].
 func CheckBuild(ownDir string) error { return buildTrial.Check(ownDir) }
 
