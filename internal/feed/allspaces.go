@@ -42,8 +42,8 @@ const (
 	registerEvery = 10 * time.Minute       // between two writes of [changefeed.Registration.Listed]
 )
 
-// listing is a node's answer about its spaces.
-type listing struct {
+// spaceListing is a node's answer about its spaces.
+type spaceListing struct {
 	Spaces     []string  `json:"spaces"`
 	NotCovered []string  `json:"not_covered"`
 	Next       string    `json:"next"`
@@ -64,31 +64,32 @@ func (a *AllSpaces) Run(ctx context.Context) error {
 }
 
 func (a *AllSpaces) run(ctx context.Context) error {
-	first, err := a.list(ctx, a.caller(), "")
+	first, err := a.listChangedSpaces(ctx, a.nodeClient(), "")
 	if err != nil {
 		return err
 	}
 	for _, placement := range first.NotCovered {
 		a.Log.Warn("these spaces need a feed in another region", slog.String("spaces", placement))
 	}
-	s := &scheduler{AllSpaces: a, node: a.caller(), spaces: map[string]*spaceFeed{}, pages: make(chan struct{}, maxPages)}
+	s := &scheduler{AllSpaces: a, node: a.nodeClient(), spaces: map[string]*spaceFeed{}, pages: make(chan struct{}, maxPages)}
 	s.sink = &sharedSink{Sink: a.Sink, sleep: s.node.sleep}
 	if err := s.register(ctx, first.Spaces); err != nil {
 		return fmt.Errorf("register the feed in the space %s: %w", changefeed.Space, err)
 	}
-	listings := make(chan listing, 1) // never closed
+	listings := make(chan spaceListing, 1) // never closed
 	listings <- first
 	return lifecycle.Run(ctx,
-		lifecycle.Part{Name: "watch the spaces", Run: func(ctx context.Context) error { return a.watch(ctx, first.Next, listings) }},
+		lifecycle.Part{Name: "watch the spaces", Run: func(ctx context.Context) error { return a.watchSpaces(ctx, first.Next, listings) }},
 		lifecycle.Part{Name: "read the spaces", Run: func(ctx context.Context) error { return s.run(ctx, listings) }})
 }
 
-// caller returns a feed for the calls that belong to no space. These are repeated while the node has a fault.
-func (a *AllSpaces) caller() *Feed { return &Feed{API: a.API, Log: a.Log, pause: a.pause} }
+// nodeClient returns a [Feed] that only makes the calls which belong to no space. It repeats a call while the node has a
+// fault.
+func (a *AllSpaces) nodeClient() *Feed { return &Feed{API: a.API, Log: a.Log, pause: a.pause} }
 
-// list waits for the spaces that have changed since a cursor. Without a cursor it returns all spaces.
-func (a *AllSpaces) list(ctx context.Context, node *Feed, cursor string) (listing, error) {
-	found := listing{whole: cursor == ""}
+// listChangedSpaces waits for the spaces that have changed since a cursor. Without a cursor it returns all spaces.
+func (a *AllSpaces) listChangedSpaces(ctx context.Context, node *Feed, cursor string) (spaceListing, error) {
+	found := spaceListing{whole: cursor == ""}
 	query := url.Values{"changed": {cmp.Or(cursor, "all")}, "wait": {waitFor}}
 	if err := node.call(ctx, client.Call{Method: http.MethodGet, Path: "/v1/spaces?" + query.Encode()}, &found); err != nil {
 		return found, fmt.Errorf("ask which spaces have changed: %w", err)
@@ -99,15 +100,15 @@ func (a *AllSpaces) list(ctx context.Context, node *Feed, cursor string) (listin
 	return found, nil
 }
 
-// watch reports the spaces that change after a cursor, and all spaces from time to time.
-func (a *AllSpaces) watch(ctx context.Context, cursor string, listings chan<- listing) error {
-	node, listed := a.caller(), time.Now()
+// watchSpaces reports the spaces that change after a cursor, and all spaces from time to time.
+func (a *AllSpaces) watchSpaces(ctx context.Context, cursor string, listings chan<- spaceListing) error {
+	node, listed := a.nodeClient(), time.Now()
 	for {
 		ask := cursor
 		if time.Since(listed) >= listEvery {
 			ask, listed = "", time.Now()
 		}
-		found, err := a.list(ctx, node, ask)
+		found, err := a.listChangedSpaces(ctx, node, ask)
 		if err != nil {
 			return err
 		}
@@ -129,17 +130,17 @@ func (a *AllSpaces) watch(ctx context.Context, cursor string, listings chan<- li
 // first start it then notes the version of each space, before a receiver that is down can delay that.
 func (s *scheduler) register(ctx context.Context, spaces []string) error {
 	var doc struct {
-		place
+		positionSession
 		Context changefeed.Registration `json:"context"`
 	}
 	name := changefeed.Prefix + s.Name
 	found, err := s.node.readSession(ctx, changefeed.Space, name, &doc)
 	if err == nil && !found {
 		labels := map[string]string{"kind": changefeed.Kind, changefeed.CoversLabel: changefeed.CoversAll}
-		err = s.node.openSession(ctx, changefeed.Space, name, labels, doc.Context, &doc.place)
+		err = s.node.openSession(ctx, changefeed.Space, name, labels, doc.Context, &doc.positionSession)
 	}
 	if err == nil {
-		err = s.node.keepSession(ctx, changefeed.Space, name, &doc.place)
+		err = s.node.removeExpiry(ctx, changefeed.Space, name, &doc.positionSession)
 	}
 	s.registration = doc.Context
 	if err != nil || doc.Context.Begun {
@@ -154,7 +155,7 @@ func (s *scheduler) register(ctx context.Context, spaces []string) error {
 		}
 		running.Go(func() {
 			for _, f := range feeds {
-				f.begun = f.begin(ctx) == nil // the space's first turn repeats a failed try, and reports its error
+				f.begun = f.loadPosition(ctx) == nil // the space's first turn repeats a failed try, and reports its error
 				f.placed = f.begun
 			}
 		})
@@ -166,7 +167,7 @@ func (s *scheduler) register(ctx context.Context, spaces []string) error {
 
 // renewRegistration stores that the feed is alive. If each space of a whole listing has a position, it also stores the
 // time of that listing, so that nodes stop keeping content in the spaces that the feed cannot read.
-func (s *scheduler) renewRegistration(ctx context.Context, all *listing) error {
+func (s *scheduler) renewRegistration(ctx context.Context, all *spaceListing) error {
 	if time.Since(s.registered) < registerEvery {
 		return nil
 	}

@@ -79,10 +79,10 @@ const (
 // that the sink has not taken.
 func (f *Feed) Run(ctx context.Context) error {
 	defer f.Sink.Close()
-	err := f.begin(ctx)
+	err := f.loadPosition(ctx)
 	for err == nil {
 		if _, err = f.advance(ctx); err == nil {
-			err = f.noteIfDue(ctx)
+			err = f.storePositionIfDue(ctx)
 		}
 	}
 	if ctx.Err() != nil {

@@ -15,19 +15,19 @@ import (
 // The longest times between two writes of a position, unless the receiver is down. Nodes keep nothing for a feed that has been
 // silent for [changefeed.MaxSilence].
 const (
-	noteEvery       = time.Hour
-	noteSharedEvery = 24 * time.Hour
+	storePositionEvery       = time.Hour
+	storeSharedPositionEvery = 24 * time.Hour
 )
 
-// place is the session in which a feed notes how far it came.
-type place struct {
+// positionSession is the session in which a feed stores its position.
+type positionSession struct {
 	Labels  map[string]string `json:"labels"`
 	Context position          `json:"context"`
 	Updated time.Time         `json:"updated_at"`
 	Expires *time.Time        `json:"expires_at"`
 }
 
-// position is the context of a [place].
+// position is the context of a [positionSession].
 type position struct {
 	Began    string     `json:"began,omitempty"`
 	Since    string     `json:"since,omitempty"`
@@ -35,44 +35,44 @@ type position struct {
 	Receiver string     `json:"receiver,omitempty"`
 }
 
-// placeName returns the space and the name of the session that holds the feed's position.
-func (f *Feed) placeName() (space, name string) {
+// positionSessionName returns the space and the name of the session that holds the feed's position.
+func (f *Feed) positionSessionName() (space, name string) {
 	return changefeed.ID{Name: f.Name, AllSpaces: f.shared}.PositionIn(f.Space)
 }
 
-// begin finds out where to go on.
-func (f *Feed) begin(ctx context.Context) error {
-	var at place
-	space, name := f.placeName()
+// loadPosition reads the feed's stored position. It opens the position's session if there is none.
+func (f *Feed) loadPosition(ctx context.Context) error {
+	var at positionSession
+	space, name := f.positionSessionName()
 	found, err := f.readSession(ctx, space, name, &at)
 	if err != nil {
 		return fmt.Errorf("find where the feed stopped: %w", err)
 	}
 	if !found {
-		if err := f.register(ctx, &at); err != nil {
+		if err := f.openPositionSession(ctx, &at); err != nil {
 			return fmt.Errorf("begin the feed: %w", err)
 		}
 	}
 	if err := f.identifyReceiver(&at); err != nil {
 		return err
 	}
-	if err := f.keepSession(ctx, space, name, &at); err != nil {
+	if err := f.removeExpiry(ctx, space, name, &at); err != nil {
 		return err
 	}
 	f.since, f.awaited, f.noted = at.Context.Since, at.Context.Awaited, at.Updated
 	if f.since != "" && f.receiver != "" && f.receiver != at.Context.Receiver {
-		return f.note(ctx)
+		return f.storePosition(ctx)
 	}
 	return nil
 }
 
-// register opens the session of the feed's position, and reads it into at.
-func (f *Feed) register(ctx context.Context, at *place) error {
+// openPositionSession opens the session of the feed's position, and reads it into at.
+func (f *Feed) openPositionSession(ctx context.Context, at *positionSession) error {
 	first, err := f.firstPosition(ctx)
 	if err != nil {
 		return err
 	}
-	space, name := f.placeName()
+	space, name := f.positionSessionName()
 	return f.openSession(ctx, space, name, map[string]string{"kind": changefeed.Kind}, first, at)
 }
 
@@ -80,7 +80,7 @@ func (f *Feed) register(ctx context.Context, at *place) error {
 // replaced at the version Began. A shared feed takes over from the space's own feed of the same name.
 func (f *Feed) firstPosition(ctx context.Context) (position, error) {
 	if f.shared {
-		var own place
+		var own positionSession
 		found, err := f.readSession(ctx, f.Space, changefeed.Prefix+f.Name, &own)
 		if err != nil {
 			return position{}, err
@@ -108,13 +108,13 @@ func (f *Feed) readSession(ctx context.Context, space, name string, doc any) (bo
 	return err == nil, err
 }
 
-func (f *Feed) openSession(ctx context.Context, space, name string, labels map[string]string, values any, opened *place) error {
+func (f *Feed) openSession(ctx context.Context, space, name string, labels map[string]string, values any, opened *positionSession) error {
 	body := rawjson.MustMarshal(map[string]any{"id": name, "labels": labels, "context": values})
 	return f.call(ctx, client.Call{Method: http.MethodPost, Path: client.Path(space, "", "/sessions"), Body: body}, opened)
 }
 
-// keepSession stops a session from expiring at a node with a session_ttl.
-func (f *Feed) keepSession(ctx context.Context, space, name string, at *place) error {
+// removeExpiry stops a session from expiring at a node with a session_ttl.
+func (f *Feed) removeExpiry(ctx context.Context, space, name string, at *positionSession) error {
 	if at.Expires == nil {
 		return nil
 	}
@@ -125,34 +125,34 @@ func (f *Feed) keepSession(ctx context.Context, space, name string, at *place) e
 	return nil
 }
 
-// nextNote returns when the feed must store its position again, even if that has not moved.
-func (f *Feed) nextNote() time.Time {
+// nextPositionWrite returns when the feed must store its position again, even if that has not moved.
+func (f *Feed) nextPositionWrite() time.Time {
 	if f.shared {
-		return f.noted.Add(noteSharedEvery)
+		return f.noted.Add(storeSharedPositionEvery)
 	}
-	return f.noted.Add(noteEvery)
+	return f.noted.Add(storePositionEvery)
 }
 
-// moveTo moves the position past changes that the sink has taken. A shared feed stores it at the end of its turn, when it
-// does not hold a page.
+// moveTo moves the position past changes that the sink has taken. A shared feed stores the position at the end of its
+// turn, when it does not hold a page.
 func (f *Feed) moveTo(ctx context.Context, since string) error {
 	f.since, f.moved = since, true
 	if f.shared {
 		return nil
 	}
-	return f.note(ctx)
+	return f.storePosition(ctx)
 }
 
-// noteIfDue stores the position if it has moved, or if the time of [Feed.nextNote] has come.
-func (f *Feed) noteIfDue(ctx context.Context) error {
-	if !f.moved && time.Now().Before(f.nextNote()) {
+// storePositionIfDue stores the position if it has moved, or if the time of [Feed.nextPositionWrite] has come.
+func (f *Feed) storePositionIfDue(ctx context.Context) error {
+	if !f.moved && time.Now().Before(f.nextPositionWrite()) {
 		return nil
 	}
-	return f.note(ctx)
+	return f.storePosition(ctx)
 }
 
-// note stores the position, and the awaited changes if these have changed.
-func (f *Feed) note(ctx context.Context) error {
+// storePosition stores the position, and the awaited changes if these have changed.
+func (f *Feed) storePosition(ctx context.Context) error {
 	patch := map[string]any{"since": f.since}
 	if f.receiver != "" { // in each write, because two feeds that start together both find no position
 		patch["receiver"] = f.receiver
@@ -163,7 +163,7 @@ func (f *Feed) note(ctx context.Context) error {
 			patch["awaited"] = withoutNames(f.awaited)
 		}
 	}
-	space, name := f.placeName()
+	space, name := f.positionSessionName()
 	if err := f.patchSession(ctx, space, name, patch); err != nil {
 		return fmt.Errorf("note how far the feed came: %w", err)
 	}

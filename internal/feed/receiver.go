@@ -21,7 +21,7 @@ var errOtherReceiver = errors.New("the feed without a name has its position for 
 const hashRounds = 100_000
 
 // identifyReceiver sets the hash that the feed stores with its position. It refuses the position of another receiver.
-func (f *Feed) identifyReceiver(at *place) (err error) {
+func (f *Feed) identifyReceiver(at *positionSession) (err error) {
 	if f.Name != DefaultName || f.shared { // a feed of all spaces must be given its name
 		return nil
 	}

@@ -20,7 +20,7 @@ const dueEvery = 250 * time.Millisecond
 // Only the goroutine of run uses a scheduler.
 type scheduler struct {
 	*AllSpaces
-	node  *Feed // see [AllSpaces.caller]
+	node  *Feed // see [AllSpaces.nodeClient]
 	sink  *sharedSink
 	pages chan struct{} // has a value for each page in memory, and is never closed
 
@@ -60,7 +60,7 @@ func (s *scheduler) add(space string) *spaceFeed {
 	return f
 }
 
-func (s *scheduler) run(ctx context.Context, listings <-chan listing) error {
+func (s *scheduler) run(ctx context.Context, listings <-chan spaceListing) error {
 	var turns sync.WaitGroup
 	defer turns.Wait()
 	ctx, stop := context.WithCancel(ctx)
@@ -94,7 +94,7 @@ func (s *scheduler) run(ctx context.Context, listings <-chan listing) error {
 	}
 }
 
-func (s *scheduler) takeListing(ctx context.Context, found *listing) error {
+func (s *scheduler) takeListing(ctx context.Context, found *spaceListing) error {
 	now := time.Now()
 	for _, space := range found.Spaces {
 		f := s.spaces[space]
@@ -125,7 +125,7 @@ func (s *scheduler) enqueueIfReady(f *spaceFeed, now time.Time) {
 
 func (f *spaceFeed) takeTurn(ctx context.Context, pages chan struct{}) turnResult {
 	if !f.begun {
-		if err := f.begin(ctx); err != nil {
+		if err := f.loadPosition(ctx); err != nil {
 			return turnResult{feed: f, err: err}
 		}
 		f.begun = true
@@ -137,7 +137,7 @@ func (f *spaceFeed) takeTurn(ctx context.Context, pages chan struct{}) turnResul
 	}
 	more, err := f.advance(ctx)
 	<-pages
-	err = errors.Join(err, f.noteIfDue(ctx))
+	err = errors.Join(err, f.storePositionIfDue(ctx))
 	if client.IsCode(err, "session_not_found", "session_erased") { // the stored position is gone, as after a restore
 		f.begun = false
 	}
@@ -158,7 +158,7 @@ func (s *scheduler) endTurn(r turnResult) {
 	if f.failures > 0 {
 		f.Log.Info("the space goes on")
 	}
-	f.failures, f.changed, f.due = 0, f.changed || r.more, f.nextNote()
+	f.failures, f.changed, f.due = 0, f.changed || r.more, f.nextPositionWrite()
 	for _, a := range f.awaited {
 		if a.due.Before(f.due) {
 			f.due = a.due

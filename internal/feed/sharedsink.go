@@ -13,7 +13,7 @@ type sharedSink struct {
 	sleep func(context.Context, time.Duration) error
 
 	mu       sync.Mutex // held during a send and the pause before it; guards what follows
-	failures int        // in a row, that said nothing against their batch
+	failures int        // in a row, without those that the batch itself has caused
 	resume   time.Time  // of the next send
 }
 
