@@ -69,7 +69,7 @@ func (p *Pool) embed(ctx context.Context, s *server, r *Request) (answer embeddi
 			fields[name] = value
 		}
 	}
-	wishes, err := responses.Wishes(r.Fields, s.fixed)
+	wishes, err := responses.PrivacyWishes(r.Fields, s.fixed)
 	if err != nil && !s.freeFallback() {
 		return answer, err
 	}

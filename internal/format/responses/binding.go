@@ -83,9 +83,9 @@ func providerWishes(provider json.RawMessage) Fields {
 	return wishes
 }
 
-// Wishes returns a request's wishes for privacy as a server is to get them, joined with the operator's fixed fields.
+// PrivacyWishes returns a request's wishes for privacy as a server is to get them, joined with the operator's fixed fields.
 // By fixing such a field as null, the operator says that the server needs no wish. The error is a [*FieldError].
-func Wishes(fields, fixed Fields) (Fields, error) {
+func PrivacyWishes(fields, fixed Fields) (Fields, error) {
 	wishes := Fields{}
 	for _, name := range PrivacyFields() {
 		wish, set := fields[name], fixed[name]
@@ -96,14 +96,14 @@ func Wishes(fields, fixed Fields) (Fields, error) {
 			joined := providerWishes(wish)
 			for member, value := range members(set) {
 				if joined[member] != nil && !sameValue(joined[member], value) {
-					return nil, fixedOtherwise(name + "." + member)
+					return nil, fixedFieldError(name + "." + member)
 				}
 				joined[member] = value
 			}
 			wish = encode(joined)
 		}
 		if set != nil && (name != providerField || members(set) == nil) && !sameValue(wish, set) {
-			return nil, fixedOtherwise(name)
+			return nil, fixedFieldError(name)
 		}
 		wishes[name] = wish
 	}
@@ -117,14 +117,14 @@ func (r *Request) Bind(fields, fixed Fields, ownServer bool) error {
 		switch value := fields[name]; {
 		case !asksFor(value):
 		case fixed[name] != nil && !sameValue(fixed[name], value):
-			return fixedOtherwise(name)
+			return fixedFieldError(name)
 		case fixed[name] == nil && !r.chat:
 			return &FieldError{name, "needs a server of Chat Completions"}
 		default:
 			r.binding[name] = value
 		}
 	}
-	wishes, err := Wishes(fields, fixed)
+	wishes, err := PrivacyWishes(fields, fixed)
 	if err != nil && !ownServer {
 		return err
 	}
@@ -162,7 +162,7 @@ func (r *Request) RefusedWish(e *RefusedError) error {
 	return nil
 }
 
-func fixedOtherwise(field string) error {
+func fixedFieldError(field string) error {
 	return &FieldError{field, "has another value in the fields of the model's server"}
 }
 

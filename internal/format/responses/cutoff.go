@@ -59,7 +59,8 @@ func (c cutoff) applies(name string) bool {
 	return name == "stop" || name == "include_stop_str_in_output" || name == "parallel_tool_calls" && c.oneCall
 }
 
-// cut returns words up to the stop sequence that is complete first. So the result does not depend on the chunks of a stream.
+// cut returns the text up to the stop sequence that ends first. So the result does not depend on the chunks of a
+// stream.
 func (c cutoff) cut(words string) (kept string, found bool) {
 	from, to := 0, len(words)+1
 	for _, stop := range c.stops {
@@ -77,7 +78,7 @@ func (c cutoff) cut(words string) (kept string, found bool) {
 	return words[:from], true
 }
 
-// safeBytes returns the length of words without the longest ending with which a stop sequence begins.
+// safeBytes returns how many bytes of words can be passed on. The rest may be the beginning of a stop sequence.
 func (c cutoff) safeBytes(words string) int {
 	safe := len(words)
 	for _, stop := range c.stops {
@@ -131,12 +132,12 @@ type openMessage struct {
 	heldLogprobs jsonList
 }
 
-// whole reports whether the rest of the server's stream cannot change the answer.
-func (s *cutStream) whole() bool { return s.stopped && !slices.ContainsFunc(s.output, absent) }
+// answerIsFinal reports whether the rest of the server's stream cannot change the answer.
+func (s *cutStream) answerIsFinal() bool { return s.stopped && !slices.ContainsFunc(s.output, absent) }
 
 func (s *cutStream) Take(data []byte) ([]Event, bool, error) {
 	events, last, err := s.Stream.Take(data)
-	if s.whole() {
+	if s.answerIsFinal() {
 		s.surplus++
 		return nil, last || err != nil || s.surplus >= maxEventsAfterStop, nil
 	}
@@ -145,7 +146,7 @@ func (s *cutStream) Take(data []byte) ([]Event, bool, error) {
 
 func (s *cutStream) End() ([]Event, Answer, error) {
 	events, a, err := s.Stream.End()
-	if s.whole() { // how the server has ended concerns only text that is left out
+	if s.answerIsFinal() { // how the server has ended concerns only text that is left out
 		return nil, Answer{Status: "completed", Output: s.output, Usage: a.Usage}, nil
 	}
 	if err != nil {
@@ -155,7 +156,7 @@ func (s *cutStream) End() ([]Event, Answer, error) {
 	if s.reached {
 		a.Output = s.output
 	}
-	if s.whole() {
+	if s.answerIsFinal() {
 		a.Status, a.IncompleteDetails = "completed", nil
 	}
 	return events, a, nil
@@ -165,7 +166,7 @@ func (s *cutStream) filter(events []Event) (passed []Event) {
 	for _, e := range events {
 		index := wholeNumber(e.Fields["output_index"])
 		if e.Type == "response.output_item.added" && index == len(s.output) {
-			s.admit(members(e.Fields["item"]))
+			s.addOutputItem(members(e.Fields["item"]))
 		}
 		if index >= len(s.output) || s.output[index] != nil {
 			continue
@@ -189,8 +190,8 @@ func (s *cutStream) filter(events []Event) (passed []Event) {
 	return passed
 }
 
-// admit adds an item to the output, unless the item lies behind the cutoff.
-func (s *cutStream) admit(item Fields) {
+// addOutputItem adds an item to the output, unless the item lies behind the cutoff.
+func (s *cutStream) addOutputItem(item Fields) {
 	kind := text(item["type"])
 	isCall := strings.HasSuffix(kind, "_call")
 	s.reached = s.reached || s.oneCall && s.hasCall && isCall
