@@ -1,3 +1,4 @@
 // Package front builds the listeners and servers through which clients reach a node: HTTP, Redis and MCP, with their
-// certificates.
+// certificates. For a local name such as shop.local, it makes a certificate authority that can vouch only for that
+// name.
 package front

@@ -23,16 +23,16 @@ import (
 // lets a client ignore the constraints of a root, but not those of an issuer. So the only key that can be stolen is
 // limited to the name, whatever the client does with roots.
 //
-// The package reads no file and no clock. Its caller stores the authority, and dates the certificates.
+// This file reads no file and no clock. The caller stores the authority, and dates the certificates.
 
 // maxLocalName is the length of the longest name, which must fit a certificate's common name.
 const maxLocalName = 64
 
-var localName = regexp.MustCompile(`^([a-z0-9]([a-z0-9-]*[a-z0-9])?\.)+(local|internal|home\.arpa)$`)
+var localNamePattern = regexp.MustCompile(`^([a-z0-9]([a-z0-9-]*[a-z0-9])?\.)+(local|internal|home\.arpa)$`)
 
 // validLocalName reports whether a name is in lower case, and in a domain that is reserved for private networks.
 func validLocalName(name string) bool {
-	return len(name) <= maxLocalName && localName.MatchString(name)
+	return len(name) <= maxLocalName && localNamePattern.MatchString(name)
 }
 
 // nameAuthority issues certificates for one name.
@@ -44,15 +44,15 @@ type nameAuthority struct {
 // createLocalAuthority makes an authority for a valid name, and returns it as PEM for [parseLocalAuthority]. The text holds a private key.
 func createLocalAuthority(name string) ([]byte, error) {
 	id := rand.Text()[:8] // browsers confuse authorities that have the same subject
-	root, rootKey, err := sign(constrained(name, "causeway root "+id, 1), nil, nil)
+	root, rootKey, err := makeCertificate(authorityTemplate(name, "causeway root "+id, 1), nil, nil)
 	if err != nil {
 		return nil, err
 	}
-	issuer, key, err := sign(constrained(name, "causeway issuer "+id, 0), root, rootKey)
+	issuer, key, err := makeCertificate(authorityTemplate(name, "causeway issuer "+id, 0), root, rootKey)
 	if err != nil {
 		return nil, err
 	}
-	return encode(key, issuer, root)
+	return encodeChainAndKey(key, issuer, root)
 }
 
 // parseLocalAuthority reads what [createLocalAuthority] made for the same name.
@@ -72,18 +72,18 @@ func (a *nameAuthority) Root() []byte { return certificatePEM(a.issuer.Certifica
 
 // Issue makes a server's certificate, and returns it as PEM with its issuer and its new private key.
 func (a *nameAuthority) Issue(from, until time.Time) ([]byte, error) {
-	leaf, key, err := sign(&x509.Certificate{
+	leaf, key, err := makeCertificate(&x509.Certificate{
 		Subject: pkix.Name{CommonName: a.name}, DNSNames: []string{a.name}, NotBefore: from, NotAfter: until,
 		KeyUsage: x509.KeyUsageDigitalSignature, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}, BasicConstraintsValid: true,
 	}, a.issuer.Leaf, a.issuer.PrivateKey)
 	if err != nil {
 		return nil, err
 	}
-	return encode(key, leaf, a.issuer.Leaf)
+	return encodeChainAndKey(key, leaf, a.issuer.Leaf)
 }
 
-// constrained describes an authority for servers of one name, which may have depth further authorities below it.
-func constrained(name, title string, depth int) *x509.Certificate {
+// authorityTemplate describes an authority for servers of one name, which may have depth further authorities below it.
+func authorityTemplate(name, title string, depth int) *x509.Certificate {
 	return &x509.Certificate{
 		Subject:   pkix.Name{Organization: []string{name}, CommonName: title},
 		NotBefore: time.Date(2020, 1, 1, 0, 0, 0, 0, time.UTC), NotAfter: time.Date(9999, 12, 31, 23, 59, 59, 0, time.UTC),
@@ -96,8 +96,8 @@ func constrained(name, title string, depth int) *x509.Certificate {
 	}
 }
 
-// sign makes a key and its certificate. Without a parent, the certificate is self-signed.
-func sign(template, parent *x509.Certificate, parentKey crypto.PrivateKey) (*x509.Certificate, *ecdsa.PrivateKey, error) {
+// makeCertificate makes a key and its certificate. Without a parent, the certificate is self-signed.
+func makeCertificate(template, parent *x509.Certificate, parentKey crypto.PrivateKey) (*x509.Certificate, *ecdsa.PrivateKey, error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		return nil, nil, fmt.Errorf("make a key: %w", err)
@@ -113,7 +113,7 @@ func sign(template, parent *x509.Certificate, parentKey crypto.PrivateKey) (*x50
 	return made, key, err
 }
 
-func encode(key *ecdsa.PrivateKey, own, parent *x509.Certificate) ([]byte, error) {
+func encodeChainAndKey(key *ecdsa.PrivateKey, own, parent *x509.Certificate) ([]byte, error) {
 	der, err := x509.MarshalPKCS8PrivateKey(key)
 	if err != nil {
 		return nil, fmt.Errorf("encode a key: %w", err)

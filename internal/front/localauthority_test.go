@@ -37,7 +37,7 @@ func TestStoredKeyIsLimited(t *testing.T) {
 			if ip := net.ParseIP(name); ip != nil {
 				template.DNSNames, template.IPAddresses = nil, []net.IP{ip}
 			}
-			leaf, _, err := sign(template, a.issuer.Leaf, a.issuer.PrivateKey)
+			leaf, _, err := makeCertificate(template, a.issuer.Leaf, a.issuer.PrivateKey)
 			if err != nil {
 				t.Fatal(err)
 			}
