@@ -21,9 +21,10 @@ func (f failure) mayBeAboutRequest() bool {
 	return true
 }
 
-// blame records the failure of a turn. If the request may be the cause, the server is down only if it fails a probe too.
+// recordTurnFailure records the failure of a turn. If the request may be the cause, the server is down only if it fails
+// a probe too.
 // Turns share that probe, and it goes on when they stop waiting for it.
-func (p *Pool) blame(ctx context.Context, s *server, why failure) {
+func (p *Pool) recordTurnFailure(ctx context.Context, s *server, why failure) {
 	if why.busy || !why.mayBeAboutRequest() || p.isDown(s) {
 		p.failed(s, why)
 		return
@@ -39,7 +40,7 @@ func (p *Pool) blame(ctx context.Context, s *server, why failure) {
 	})
 	select {
 	case <-probed:
-	case <-time.After(blameWait):
+	case <-time.After(failureProbeWait):
 	case <-ctx.Done():
 	}
 }

@@ -45,7 +45,7 @@ type exchange struct {
 	patience
 	emit    func(Event) error
 	reserve func(bytes int) error // may be nil
-	place   *place                // nil for a ping and for embeddings
+	place   *queuedCall           // nil for a ping and for embeddings
 	// replaceable reports whether another server could take the turn at this moment. Nil: none could.
 	replaceable func() bool
 

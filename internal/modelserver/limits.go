@@ -8,18 +8,18 @@ const (
 	// DefaultSilence is how long a server may give no output, unless its configuration says otherwise.
 	DefaultSilence = 5 * time.Minute
 
-	maxEventBytes   = 4 << 20
-	maxRefusalBytes = 16 << 10
-	maxHeaderBytes  = 64 << 10
-	idleConnections = 64                    // kept for each host
-	maxResends      = 4                     // of a request whose reused connection was closed
-	drainTimeout    = 50 * time.Millisecond // for the end of the body after the last event
-	firstProbe      = time.Second           // after a failure; the pause then doubles
-	maxProbePause   = 15 * time.Second
-	maxPingPause    = 4 * time.Second // for a server that cannot be reached, whose checks cost nothing
-	busyRetry       = 2 * time.Second // for the client of a busy server that names no time
-	blameWait       = 2 * time.Second // of a failed turn for the probe, before the next server is asked
-	maxRetryPause   = time.Minute     // between probes, whatever Retry-After says
+	maxEventBytes    = 4 << 20
+	maxRefusalBytes  = 16 << 10
+	maxHeaderBytes   = 64 << 10
+	idleConnections  = 64                    // kept for each host
+	maxResends       = 4                     // of a request whose reused connection was closed
+	drainTimeout     = 50 * time.Millisecond // for the end of the body after the last event
+	firstProbe       = time.Second           // after a failure; the pause then doubles
+	maxProbePause    = 15 * time.Second
+	maxPingPause     = 4 * time.Second // for a server that cannot be reached, whose checks cost nothing
+	busyRetry        = 2 * time.Second // for the client of a busy server that names no time
+	failureProbeWait = 2 * time.Second // of a failed turn for the probe, before the next server is asked
+	maxRetryPause    = time.Minute     // between probes, whatever Retry-After says
 
 	hangLimit    = 30 * time.Second // two thirds of silence, and one third for a probe
 	suspectAfter = 2                // calls in a row whose clients left before any output

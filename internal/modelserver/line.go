@@ -13,9 +13,9 @@ import (
 	"time"
 )
 
-// This file tells a dead link from a slow or lossy one. The network answers for a server that thinks: its machine
-// acknowledges the request, and accepts connections. A link check opens a connection and closes it again. Each check is
-// a packet of its own, so a lossy line passes one of them long before TCP would repeat a lost packet.
+// This file tells a dead link from a slow or lossy one. While a model works, its machine still acknowledges the request
+// and accepts connections. A link check opens a connection and closes it again. Each check is a packet of its own, so a
+// lossy line passes one of them long before TCP would repeat a lost packet.
 
 var errDeadLink = failure{reason: "no packet comes back from it"}
 
@@ -86,8 +86,9 @@ func (p *Pool) endOnDeadLink(ctx context.Context, x *exchange, bodyBytes int) {
 	x.cancel(errDeadLink)
 }
 
-// awaitDeadLink returns the call's server once its link is dead, with the next servers that are as silent. It returns
-// nil when ctx ends. It counts ticks and reads no clock, so a node that was stalled does not blame the link.
+// awaitDeadLink returns the call's server once its link is dead, and those of the next servers whose links are dead
+// too. It returns nil when ctx ends. It counts ticks and reads no clock, so a node that was stalled does not blame the
+// link.
 func (p *Pool) awaitDeadLink(ctx context.Context, x *exchange, bodyBytes int) []*server {
 	tick := time.NewTicker(checkLinkEvery)
 	defer tick.Stop()

@@ -16,7 +16,7 @@ import (
 )
 
 // This file keeps the calls to a server within its capacity. The slots of llama.cpp may share one context, and the server
-// ends all running calls when that is full. No call waits here until a server has done that.
+// ends all running calls when that is full. Calls wait here only after a server has done that once.
 
 var (
 	errContextFull = failure{reason: "its shared context is full", busy: true}
@@ -25,15 +25,15 @@ var (
 
 // queue has the calls to one model at one URL. They start in the order of their arrival.
 type queue struct {
-	mu        sync.Mutex // guards the queue and its places
-	places    []*place   // running and waiting, the oldest first
-	room      int        // tokens that the running calls may have together
-	roomUntil time.Time  // after that there is no limit, because the server may have got a larger context
-	overflows int        // how often the calls have filled the context together
+	mu        sync.Mutex    // guards the queue and its places
+	places    []*queuedCall // running and waiting, the oldest first
+	room      int           // tokens that the running calls may have together
+	roomUntil time.Time     // after that there is no limit, because the server may have got a larger context
+	overflows int           // how often the calls have filled the context together
 }
 
-// place is one call in a queue.
-type place struct {
+// queuedCall is one call in a queue.
+type queuedCall struct {
 	queue     *queue
 	tokens    int           // of the request and its answer, estimated; 0 for a probe, which never waits
 	alone     bool          // the server has ended the call once, so it shares the context with no other turn
@@ -48,9 +48,9 @@ func (p *Pool) queueOf(s *server) *queue {
 	return q.(*queue)
 }
 
-// callInTurn is [Pool.call] within the server's capacity. A call that the server ends for a full context is repeated
+// callWhenRoom is [Pool.call] within the server's capacity. A call that the server ends for a full context is repeated
 // alone, and resets c.began. The error is [errContextFull] if that does not help, or if [Request.Anew] forbids it.
-func (p *Pool) callInTurn(ctx context.Context, r *Request, c *candidate, body []byte, emit func(Event) error) (a responses.Answer, err error) {
+func (p *Pool) callWhenRoom(ctx context.Context, r *Request, c *candidate, body []byte, emit func(Event) error) (a responses.Answer, err error) {
 	tokens := modelapi.Tokens(len(body)) + answerTokens
 	if c.probing {
 		tokens = 0
@@ -58,7 +58,7 @@ func (p *Pool) callInTurn(ctx context.Context, r *Request, c *candidate, body []
 	c.place = p.queueOf(c.server).join(tokens)
 	defer c.place.leave()
 	for repeats := 0; ; repeats++ {
-		if err := p.awaitTurn(ctx, c); err != nil {
+		if err := p.awaitRoom(ctx, c); err != nil {
 			return a, err
 		}
 		if repeats > 1 { // the call has failed alone, so the server has other clients, which also ask again
@@ -82,9 +82,9 @@ func (p *Pool) callInTurn(ctx context.Context, r *Request, c *candidate, body []
 	}
 }
 
-// awaitTurn returns nil when the call may start. The wait is no silence of the server. It ends early if another server
-// is the better choice.
-func (p *Pool) awaitTurn(ctx context.Context, c *candidate) error {
+// awaitRoom returns nil when the call may start. The wait does not count as silence of the server. The wait ends early
+// if another server is the better choice.
+func (p *Pool) awaitRoom(ctx context.Context, c *candidate) error {
 	wentDown := func() bool { return len(c.next) > 0 && p.isDown(c.server) }
 	for {
 		select {
@@ -106,11 +106,11 @@ func (p *Pool) awaitTurn(ctx context.Context, c *candidate) error {
 	}
 }
 
-// join adds a call. The caller must call [place.leave].
-func (q *queue) join(tokens int) *place {
+// join adds a call. The caller must call [queuedCall.leave].
+func (q *queue) join(tokens int) *queuedCall {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	pl := &place{queue: q, tokens: tokens, start: make(chan struct{}, 1)}
+	pl := &queuedCall{queue: q, tokens: tokens, start: make(chan struct{}, 1)}
 	q.places = append(q.places, pl)
 	if tokens == 0 {
 		pl.run()
@@ -153,14 +153,15 @@ func (q *queue) limit() int {
 }
 
 // run tells the call to start. It needs the queue's lock.
-func (pl *place) run() {
+func (pl *queuedCall) run() {
 	pl.running, pl.overflows = true, pl.queue.overflows
 	pl.start <- struct{}{}
 }
 
-// noteOverflow limits the queue to half of what has filled the context, and to the server's input limit, which is known
-// to fit. Of the calls that the server has ended together, only the first counts.
-func (pl *place) noteOverflow(inputLimit int) {
+// noteOverflow lowers the queue's limit to half of the tokens that have filled the context. The limit is also at most
+// the server's input limit, which is known to fit. Of the calls that the server has ended together, only the first
+// counts.
+func (pl *queuedCall) noteOverflow(inputLimit int) {
 	q := pl.queue
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -174,23 +175,23 @@ func (pl *place) noteOverflow(inputLimit int) {
 }
 
 // waitToRunAlone makes a running call wait again, ahead of those that came later.
-func (pl *place) waitToRunAlone() {
+func (pl *queuedCall) waitToRunAlone() {
 	pl.queue.mu.Lock()
 	defer pl.queue.mu.Unlock()
 	pl.running, pl.alone = false, true
 	pl.queue.startCalls()
 }
 
-func (pl *place) leave() {
+func (pl *queuedCall) leave() {
 	q := pl.queue
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	q.places = slices.DeleteFunc(q.places, func(other *place) bool { return other == pl })
+	q.places = slices.DeleteFunc(q.places, func(other *queuedCall) bool { return other == pl })
 	q.startCalls()
 }
 
-// waitsInLine reports whether a call may be in the server's own queue, behind an older call, with no other server to go to.
-func (x *exchange) waitsInLine() bool {
+// mayWaitAtServer reports whether a call may be in the server's own queue, behind an older call, with no other server to go to.
+func (x *exchange) mayWaitAtServer() bool {
 	if x.place == nil || len(x.next) > 0 || x.settled.Load() {
 		return false
 	}

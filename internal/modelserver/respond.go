@@ -29,7 +29,7 @@ type candidate struct {
 	notInResponses error // a [*FieldError] if a server of Responses can honour the request only as chat
 
 	history []json.RawMessage // of the last call
-	place   *place            // of the last call, in the server's queue
+	place   *queuedCall       // of the last call, in the server's queue
 	began   bool              // it has emitted an event
 	reduced []string          // the binding fields that it has given up as a last resort
 }
@@ -122,7 +122,7 @@ func (p *Pool) askInOrder(ctx context.Context, r *Request, emit func(Event) erro
 		if !failed {
 			return Result{Model: c.Model, Fallback: c.fallback, Answer: a, History: c.history}, err
 		}
-		p.blame(ctx, c.server, why)
+		p.recordTurnFailure(ctx, c.server, why)
 		if c.began {
 			whyNone, unfinished = ErrBroken, true
 		}
@@ -209,7 +209,7 @@ func (p *Pool) ask(ctx context.Context, r *Request, c *candidate, emit func(Even
 		}
 		if !bytes.Equal(body, sent) { // else the last refusal stands
 			c.sent = time.Now()
-			a, err = p.callInTurn(ctx, r, c, body, func(e Event) error { begin(); return emit(e) })
+			a, err = p.callWhenRoom(ctx, r, c, body, func(e Event) error { begin(); return emit(e) })
 		}
 		sent = body
 		refused, again := errors.AsType[*RefusedError](err)

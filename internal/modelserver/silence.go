@@ -65,7 +65,7 @@ func (p *Pool) awaitSilence(ctx context.Context, x *exchange, bodyBytes int) err
 			outputs, since, outputAt, probed = now, time.Now(), time.Now(), false
 			continue
 		}
-		if x.waitsInLine() && x.sinceOutput() < time.Since(since) {
+		if x.mayWaitAtServer() && x.sinceOutput() < time.Since(since) {
 			since = time.Now().Add(-x.sinceOutput())
 		}
 		silent := time.Since(since)
