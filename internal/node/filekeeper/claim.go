@@ -37,7 +37,7 @@ func (k *Keeper) Claim(ctx context.Context, f protocol.File, age time.Duration) 
 	if k.cfg.Alone {
 		return gone
 	}
-	err := k.secure(ctx, f)
+	err := k.ensureFileIsKept(ctx, f)
 	if err == nil || errors.Is(err, refusal.ErrDiskReserve) {
 		return err
 	}
@@ -53,9 +53,9 @@ func (k *Keeper) Claim(ctx context.Context, f protocol.File, age time.Duration) 
 	return fmt.Errorf("%s, which the message names: %w", f.ID, refusal.ErrFileAway)
 }
 
-// secure has the core promise to keep a file. A core node, and an edge that is cut off, fetch the file instead. The error is
+// ensureFileIsKept asks the core to keep a file. A core node, and an edge that is cut off, fetch the file instead. The error is
 // [refusal.ErrNoFile] if the core has said that it lacks the file.
-func (k *Keeper) secure(ctx context.Context, f protocol.File) error {
+func (k *Keeper) ensureFileIsKept(ctx context.Context, f protocol.File) error {
 	ctx, cancel := context.WithTimeout(ctx, claimWait+uploadAnswer)
 	defer cancel()
 	until := time.Now().Add(claimWait)
@@ -63,7 +63,7 @@ func (k *Keeper) secure(ctx context.Context, f protocol.File) error {
 		return k.FetchSoon(ctx, f, until)
 	}
 	for pause := pollEvery; ; pause = min(2*pause, time.Second/4) {
-		err := k.askPromise(ctx, f)
+		err := k.askCoreToKeep(ctx, f)
 		if err == nil || k.disk.Holds(f) {
 			return nil
 		}
@@ -74,8 +74,9 @@ func (k *Keeper) secure(ctx context.Context, f protocol.File) error {
 	}
 }
 
-// askPromise has a core node record a file that it has as uploaded at this node's version of the session.
-func (k *Keeper) askPromise(ctx context.Context, f protocol.File) error {
+// askCoreToKeep asks a core node that has a file to treat the file as a new upload, made at this node's version of the
+// session.
+func (k *Keeper) askCoreToKeep(ctx context.Context, f protocol.File) error {
 	cores := k.reachable()
 	if len(cores) == 0 {
 		return errNoCore
