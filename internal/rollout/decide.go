@@ -78,7 +78,7 @@ func Next(rollout string, list []Version, edges []Edge, now time.Time) *Change {
 	}
 	v := &list[len(list)-1]
 	if v.Begun == 0 && !v.Paused {
-		return v.begin(1, rollout, edges, now)
+		return v.beginStep(1, rollout, edges, now)
 	}
 	t, _ := v.Count(rollout, edges)
 	if t.Refused > 0 && t.Refused*100 > v.Plan.Bad*t.Edges {
@@ -88,11 +88,11 @@ func Next(rollout string, list []Version, edges []Edge, now time.Time) *Change {
 		return nil
 	}
 	if now.Before(v.At) { // the clock was ahead when the step began
-		return v.begin(v.Begun, rollout, edges, now)
+		return v.beginStep(v.Begun, rollout, edges, now)
 	}
 	over := !now.Before(v.At.Add(v.hold()))
 	if 2*t.Edges <= t.size || over && t.Edges == t.Away { // half of the share has left the fleet, or nobody tries the version
-		again := v.begin(v.Begun, rollout, edges, now)
+		again := v.beginStep(v.Begun, rollout, edges, now)
 		if t.fleet > 0 && (again.Below != v.Below || !slices.Equal(again.Also, v.Also)) {
 			return again
 		}
@@ -101,9 +101,9 @@ func Next(rollout string, list []Version, edges []Edge, now time.Time) *Change {
 	case !over:
 		return nil
 	case t.Good >= needed:
-		return v.begin(v.Begun+1, rollout, edges, now)
+		return v.beginStep(v.Begun+1, rollout, edges, now)
 	case t.Away > 0 && 2*t.fleetHere >= t.fleet: // while most edges sleep, substitutes would add to a share that is about to wake up
-		return v.substitute(needed-(t.Edges-t.Away), rollout, edges, now)
+		return v.addSubstitutes(needed-(t.Edges-t.Away), rollout, edges, now)
 	}
 	return nil
 }

@@ -18,8 +18,9 @@ type candidate struct {
 	place uint64
 }
 
-// split returns the edges in the share, and the others in the order in which they get a version. It leaves out those that are gone.
-func (v *Version) split(rollout string, edges []Edge) (inside, outside []candidate) {
+// splitByShare returns the edges in the share, and the others in the order in which they get a version. It leaves out
+// those that are gone.
+func (v *Version) splitByShare(rollout string, edges []Edge) (inside, outside []candidate) {
 	for i := range edges {
 		c := candidate{&edges[i], Place(rollout, edges[i].Node)}
 		switch {
@@ -44,17 +45,17 @@ func substitutes(outside []candidate) (places []uint64) {
 	return places
 }
 
-// begin begins a step; the one behind the last completes the version. No edge leaves the share. If all edges of the share are
-// away without a verdict, the first one that is here tries the version too.
-func (v *Version) begin(step int, rollout string, edges []Edge, now time.Time) *Change {
+// beginStep begins a step. The step after the last one of the plan completes the version. No edge leaves the share. If all
+// edges of the share are away without a verdict, the first one that is here tries the version too.
+func (v *Version) beginStep(step int, rollout string, edges []Edge, now time.Time) *Change {
 	share := v.Plan.share(step)
 	if share == 100 {
-		return v.change(step, everybody, nil, now)
+		return v.stepChange(step, everybody, nil, now)
 	}
-	inside, outside := v.split(rollout, edges)
+	inside, outside := v.splitByShare(rollout, edges)
 	fleet, ceiling := len(inside)+len(outside), everybody/100*uint64(share)
 	if fleet == 0 {
-		return v.change(step, max(v.Below, ceiling), nil, now)
+		return v.stepChange(step, max(v.Below, ceiling), nil, now)
 	}
 	added := max(percentOf(fleet, share)-len(inside), 0)
 	below, also := v.Below, []uint64(nil)
@@ -70,24 +71,24 @@ func (v *Version) begin(step int, rollout string, edges []Edge, now time.Time) *
 		others := substitutes(outside[added:])
 		also = append(also, others[:min(len(others), 1)]...)
 	}
-	return v.change(step, below, also, now)
+	return v.stepChange(step, below, also, now)
 }
 
-// substitute begins the step again with count more edges that are here. It returns nil unless there are so many.
-func (v *Version) substitute(count int, rollout string, edges []Edge, now time.Time) *Change {
+// addSubstitutes begins the step again with count more edges that are here. It returns nil unless there are so many.
+func (v *Version) addSubstitutes(count int, rollout string, edges []Edge, now time.Time) *Change {
 	if count <= 0 || len(v.Also)+count > maxAlso {
 		return nil
 	}
-	_, outside := v.split(rollout, edges)
+	_, outside := v.splitByShare(rollout, edges)
 	others := substitutes(outside)
 	if len(others) < count {
 		return nil
 	}
-	return v.change(v.Begun, v.Below, others[:count], now)
+	return v.stepChange(v.Begun, v.Below, others[:count], now)
 }
 
-// change begins a step with a threshold, and with some more places above it.
-func (v *Version) change(step int, below uint64, more []uint64, now time.Time) *Change {
+// stepChange returns the [Change] that begins a step. The step reaches the places under below, and those in more.
+func (v *Version) stepChange(step int, below uint64, more []uint64, now time.Time) *Change {
 	c := &Change{ID: v.ID, Begun: step, Below: below, At: now, All: step >= len(v.Plan.Steps)}
 	c.Also = slices.DeleteFunc(slices.Concat(v.Also, more), func(place uint64) bool { return place < below })
 	slices.Sort(c.Also)
