@@ -5,5 +5,6 @@
 // at the same moment. Work that an event can trigger waits for a [Bell]. A timer whose random phase protects the core
 // from a whole fleet uses [Sleep].
 //
-// [Reminder] says when the log is to tell again of something that goes on.
+// [Reminder] says when to log a lasting condition again. [Line] lets concurrent work pass one point in the order in
+// which it began.
 package lifecycle

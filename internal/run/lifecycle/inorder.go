@@ -5,28 +5,26 @@ import (
 	"sync"
 )
 
-// This file keeps the order of work that is begun one after the other
-// and carried out side by side, at the one place where the order counts: the
-// writes of one client, which are checked at once and must enter the queue of
-// the store in the order in which they came.
+// This file lets concurrent work pass one point in the order in which the work began. For example, the writes of one
+// client are checked concurrently, but must enter the store's queue in the order of their arrival.
 //
-// Whoever begins the work joins a [Line] and hands the context on; the place
-// where the order counts calls [EnterLine]; whoever began the work calls
-// [Place.Leave] when it has ended, whether it came to that place or not.
+// The code that starts the work calls [Line.Join], and passes the [Place] on as the work's context. The work calls
+// [EnterLine] at the point where the order matters. When the work has ended, the code that started it calls
+// [Place.Leave], even if the work never reached that point.
 
 // Line is a queue of work. The zero value is empty.
 //
-// Invariant: everybody before turn has passed or left; left and waiting hold
-// only numbers from turn on, and waiting not turn itself.
+// Invariant: each place with a number below turn has passed or left. left has only numbers from turn on, and waiting
+// has only numbers above turn.
 type Line struct {
 	mu      sync.Mutex // guards what follows
 	joined  uint64
 	turn    uint64
-	left    map[uint64]struct{}      // who left before it was their turn
-	waiting map[uint64]chan struct{} // closed when it is their turn
+	left    map[uint64]struct{}      // the places that left before their turn
+	waiting map[uint64]chan struct{} // by place: closed when that place has its turn
 }
 
-// Place is one's place in a line. It is a context, of the work.
+// Place is the position of one piece of work in a [Line]. It is also the context of that work.
 type Place struct {
 	context.Context
 	line   *Line
@@ -53,8 +51,7 @@ func (l *Line) Join(ctx context.Context) *Place {
 	return p
 }
 
-// Leave lets the next one pass, if this one has not passed: when its turn has
-// come. It may be called more than once.
+// Leave gives the place up, so that later places do not wait for it. Leave may be called more than once.
 func (p *Place) Leave() {
 	l := p.line
 	l.mu.Lock()
@@ -82,16 +79,15 @@ func (p *Place) Leave() {
 	}
 }
 
-// EnterLine waits until everybody before has passed or left, and returns what lets
-// the next one pass. It does nothing for a context without a place, and for
-// one that has passed. It returns the cause if ctx ends first; the place is
-// still to be left then.
+// EnterLine waits until all earlier places have passed or left. The caller then calls pass, which lets the next place
+// go on. EnterLine does not wait if ctx has no place, or if its place has passed. If ctx ends first, EnterLine returns
+// the cause, and [Place.Leave] must still be called.
 func EnterLine(ctx context.Context) (pass func(), err error) {
 	p, ok := ctx.Value(placeKey{}).(*Place)
 	if !ok {
 		return func() {}, nil
 	}
-	turn := p.line.await(p)
+	turn := p.line.turnChannel(p)
 	if turn == nil {
 		return p.Leave, nil
 	}
@@ -103,8 +99,8 @@ func EnterLine(ctx context.Context) (pass func(), err error) {
 	}
 }
 
-// await gives a channel that is closed when it is p's turn; nil if it is.
-func (l *Line) await(p *Place) <-chan struct{} {
+// turnChannel returns a channel that is closed when p has its turn, or nil if p need not wait.
+func (l *Line) turnChannel(p *Place) <-chan struct{} {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if p.over || p.number == l.turn {

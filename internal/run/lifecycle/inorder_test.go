@@ -10,9 +10,9 @@ import (
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 )
 
-// TestOrder begins much work at once: it passes in the order in which it
+// TestLineKeepsTheOrder begins much work at once: it passes in the order in which it
 // joined, whatever the order in which it runs, and over those that never come.
-func TestOrder(t *testing.T) {
+func TestLineKeepsTheOrder(t *testing.T) {
 	t.Parallel()
 	var line lifecycle.Line
 	var all sync.WaitGroup
@@ -81,8 +81,8 @@ func TestLeavingDoesNotOvertake(t *testing.T) {
 	})
 }
 
-// TestEnterWithout: no place, no waiting; a context that ends, no waiting either.
-func TestEnterWithout(t *testing.T) {
+// TestEnterLineWithoutWaiting: no place, no waiting; a context that ends, no waiting either.
+func TestEnterLineWithoutWaiting(t *testing.T) {
 	t.Parallel()
 	if _, err := lifecycle.EnterLine(t.Context()); err != nil {
 		t.Error(err)
@@ -94,7 +94,7 @@ func TestEnterWithout(t *testing.T) {
 	end(gone)
 	second, third := line.Join(ctx), line.Join(t.Context())
 	if _, err := lifecycle.EnterLine(second); !errors.Is(err, gone) {
-		t.Errorf("Enter = %v, want %v", err, gone)
+		t.Errorf("EnterLine = %v, want %v", err, gone)
 	}
 	second.Leave()
 	first.Leave()
