@@ -6,8 +6,8 @@ import (
 	"syscall"
 )
 
-// awaitTrialFork gets one fork over with. Before a program's first child, package os tries out pidfds with a fork that
-// takes no lock. Looking up a process has it do that at once, or waits until it has.
+// awaitTrialFork waits until package os has made its trial fork. Before a program's first child, package os tries out
+// pidfds with a fork that takes no lock. Looking up a process starts that trial, or waits for its end.
 var awaitTrialFork = sync.OnceFunc(func() {
 	if self, err := os.FindProcess(os.Getpid()); err == nil { // it never fails on Unix
 		_ = self.Release() // it only closes a descriptor

@@ -1,5 +1,3 @@
-// Package process finds out what the system gives this process: memory, also as a control group limits it, file
-// descriptors and processors.
 package process
 
 import (

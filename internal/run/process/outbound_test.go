@@ -10,8 +10,9 @@ import (
 	"time"
 )
 
-// TestDeadConnection: when the other end of a connection of HTTP/2 falls silent, a retry soon makes a new connection.
-func TestDeadConnection(t *testing.T) {
+// TestOutboundGivesUpDeadConnection: when the other end of a connection of HTTP/2 falls silent, a retry soon makes a
+// new connection.
+func TestOutboundGivesUpDeadConnection(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		dials := 0

@@ -30,14 +30,14 @@ func TestWhatIsWithheld(t *testing.T) {
 	}
 }
 
-func TestBounds(t *testing.T) {
+func TestRecentLogBounds(t *testing.T) {
 	t.Parallel()
 	var recent RecentLog
 	log, long := recent.Beside(slog.New(slog.DiscardHandler)), strings.Repeat("ä", 300)
-	for i := range maxLines + 7 {
+	for i := range maxRecentLines + 7 {
 		log.Info("line", "n", i, "error", long, "why", long)
 	}
-	if lines := recent.Lines(); len(lines) != maxLines || !strings.Contains(lines[0], "n=7 ") || len(lines[0]) > maxLineBytes {
+	if lines := recent.Lines(); len(lines) != maxRecentLines || !strings.Contains(lines[0], "n=7 ") || len(lines[0]) > maxRecentLineBytes {
 		t.Errorf("got %d lines, the first is %q", len(lines), lines[0])
 	}
 }

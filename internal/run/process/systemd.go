@@ -14,17 +14,17 @@ import (
 // Outside a unit of Type=notify it does nothing.
 
 const (
-	extendBy    = 90 * time.Second // systemd's default for a whole start
-	extendEvery = time.Second
-	maxStatus   = 500 // characters; systemd drops a message above 4096 bytes
+	extendStartBy    = 90 * time.Second // systemd's default for a whole start
+	extendStartEvery = time.Second
+	maxStatusLength  = 500 // characters; systemd drops a message above 4096 bytes
 )
 
 // NotifyReady lets "systemctl start" succeed.
-func NotifyReady(log *slog.Logger) { notify(log, daemon.SdNotifyReady) }
+func NotifyReady(log *slog.Logger) { notifySystemd(log, daemon.SdNotifyReady) }
 
 // NotifyStatus sets the line that "systemctl status" shows. An empty text removes the line.
 func NotifyStatus(log *slog.Logger, text string) {
-	notify(log, fmt.Sprintf("STATUS=%.*s", maxStatus, strings.ReplaceAll(text, "\n", "; ")))
+	notifySystemd(log, fmt.Sprintf("STATUS=%.*s", maxStatusLength, strings.ReplaceAll(text, "\n", "; ")))
 }
 
 // ExtendStartTimeout keeps the start from timing out until done is called. It is for work whose length depends on the
@@ -36,11 +36,11 @@ func ExtendStartTimeout(log *slog.Logger) (done func()) {
 	var extending sync.WaitGroup
 	extending.Go(func() {
 		for {
-			notify(log, fmt.Sprint("EXTEND_TIMEOUT_USEC=", extendBy.Microseconds()))
+			notifySystemd(log, fmt.Sprint("EXTEND_TIMEOUT_USEC=", extendStartBy.Microseconds()))
 			select {
 			case <-stop:
 				return
-			case <-time.After(extendEvery):
+			case <-time.After(extendStartEvery):
 			}
 		}
 	})
@@ -50,8 +50,8 @@ func ExtendStartTimeout(log *slog.Logger) (done func()) {
 	}
 }
 
-// notify only logs a failure, because a node may have inherited the socket's name from another service.
-func notify(log *slog.Logger, message string) {
+// notifySystemd only logs a failure, because a node may have inherited the socket's name from another service.
+func notifySystemd(log *slog.Logger, message string) {
 	if _, err := daemon.SdNotify(false, message); err != nil {
 		log.Warn("systemd cannot be notified", slog.Any("error", err))
 	}

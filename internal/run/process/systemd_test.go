@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-func TestMessages(t *testing.T) {
+func TestSystemdMessages(t *testing.T) {
 	t.Chdir(t.TempDir()) // the path of a socket must be short
 	t.Setenv("NOTIFY_SOCKET", "notify")
 	manager, err := net.ListenUnixgram("unixgram", &net.UnixAddr{Name: "notify"})
@@ -26,7 +26,7 @@ func TestMessages(t *testing.T) {
 	NotifyStatus(log, "wrong\nREADY=1")
 	expect("STATUS=wrong; READY=1")
 	NotifyStatus(log, strings.Repeat("ä", 5000))
-	expect("STATUS=" + strings.Repeat("ä", maxStatus))
+	expect("STATUS=" + strings.Repeat("ä", maxStatusLength))
 	defer ExtendStartTimeout(log)()
 	for range 2 {
 		expect("EXTEND_TIMEOUT_USEC=90000000")
