@@ -31,7 +31,7 @@ func (w *wordReader) count(p packedTexts, entries []entry, terms [][]byte) error
 			read = true
 		}
 		first := wordLength(term)
-		w.weigh(term[:first], first == len(term))
+		w.countMatchesByWord(term[:first], first == len(term))
 		for i := range entries {
 			var n int32
 			if first == len(term) {
@@ -57,9 +57,9 @@ func (w *wordReader) listsWordsOf(term []byte) bool {
 	return true
 }
 
-// weigh notes for each word how many matches of a term can begin in it. first is the term's first word. If the term has
-// further words, first must end the word in which a match begins.
-func (w *wordReader) weigh(first []byte, only bool) {
+// countMatchesByWord notes for each word how many matches of a term can begin in it. first is the term's first word. If
+// the term has further words, first must end the word in which a match begins.
+func (w *wordReader) countMatchesByWord(first []byte, only bool) {
 	w.weights = append(w.weights[:0], make([]int32, len(w.starts)-1)...)
 	for i := int32(0); ; i++ {
 		at := bytes.Index(w.letters[w.starts[i]:], first)

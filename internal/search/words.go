@@ -122,7 +122,7 @@ type wordReader struct {
 	starts         []int32   // of each listed word in letters, and then the end
 	said           []int32   // the words of all texts, by their positions in the list
 	texts          [][]int32 // the parts of said
-	weights        []int32   // for each listed word; see [wordReader.weigh]
+	weights        []int32   // for each listed word; see [wordReader.countMatchesByWord]
 }
 
 func (w *wordReader) word(i int32) []byte { return w.letters[w.starts[i]:w.starts[i+1]] }
@@ -163,9 +163,9 @@ func (w *wordReader) readEntries(p packedTexts, entries []entry) error {
 	return nil
 }
 
-// meanings tells for each code how to find its word: it is first, plus the place or the next word where those masks are -1. A
+// codeMeanings tells for each code how to find its word: it is first, plus the place or the next word where those masks are -1. A
 // branch on the code would be slower, because no processor can predict it.
-var meanings = func() (m [256]struct{ first, place, next int16 }) {
+var codeMeanings = func() (m [256]struct{ first, place, next int16 }) {
 	m[codeNext].next = -1
 	for n := range int16(frequentWords) {
 		m[codeNumber+n].first = n
@@ -183,7 +183,7 @@ func (w *wordReader) readCodes(p packedTexts) error {
 	said, places, listed := w.said, w.places, int32(len(w.starts)-1)
 	place, next := 0, int32(p.numbered)
 	for i, code := range codes {
-		m := &meanings[code]
+		m := &codeMeanings[code]
 		if place >= len(places) {
 			return errStaleRecords
 		}
