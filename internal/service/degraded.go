@@ -41,7 +41,7 @@ func (m *DegradedModes) Set(name, detail string) bool {
 	return true
 }
 
-// Clear takes a mode out of force. It reports whether it was.
+// Clear takes a mode out of force. It reports whether the mode was in force.
 func (m *DegradedModes) Clear(name string) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()

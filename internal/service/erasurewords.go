@@ -34,7 +34,7 @@ var stateMeanings = []NodeState{
 // IsAsked reports whether anybody has asked for the erasure of the label.
 func (r *LabelReport) IsAsked() bool { return r.Spaces > 0 || r.Request != nil }
 
-// DescribeCount words the preview of an erasure.
+// DescribeCount sets the summary for the preview of an erasure.
 func (r *LabelReport) DescribeCount() {
 	where := "all spaces"
 	if r.OnlyPermitted {
@@ -45,7 +45,7 @@ func (r *LabelReport) DescribeCount() {
 	r.Summary = fmt.Sprintf("this erases %s for good, in %s%s", plural(r.Left, "session"), where, OnlyTurns(r.LeftShared))
 }
 
-// Describe words a report.
+// Describe fills in the texts of a report: its summary, verdict, reasons and counts of nodes.
 func (r *LabelReport) Describe() {
 	r.Summary = fmt.Sprintf("%s erased in %s%s; %d with the label now; %s still to be gone through", plural(r.Sessions, "session"),
 		plural(r.Spaces, "space"), OnlyTurns(r.Shared), r.Left, plural(r.Open, "space"))
@@ -72,7 +72,8 @@ func (r *LabelReport) Describe() {
 	}
 }
 
-// OnlyTurns follows a count of erased sessions, and says how many of them other askers keep.
+// OnlyTurns returns the text that follows a count of erased sessions. It says in how many shared sessions only the
+// person's turns are erased.
 func OnlyTurns(shared int) string {
 	if shared == 0 {
 		return ""

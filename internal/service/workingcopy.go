@@ -41,19 +41,19 @@ var (
 	itemIDs      = regexp.MustCompile(`^"(?:msg|rs|fc|item)_cw[a-z0-9]{16}_([\w-]+)"$`)
 	fingerprints = regexp.MustCompile(`"` + FallbackFingerprint + `([\w.-]{1,128})"`)
 
-	// dictated names the members whose values a model or a tool writes. A customer can have any id put there.
-	dictated = []string{"text", "refusal", "input", "rawInput", "inputSchemaInput", "args", "arguments", "output", "artifact", "data"}
+	// modelWrittenMembers names the members whose values a model or a tool writes. A customer can have any id put there.
+	modelWrittenMembers = []string{"text", "refusal", "input", "rawInput", "inputSchemaInput", "args", "arguments", "output", "artifact", "data"}
 )
 
-// sources says where the answers in a write come from.
-type sources struct {
+// answerSources says where the answers in a write come from.
+type answerSources struct {
 	chains    []string
 	fallbacks []string // the nodes whose fallback has answered
 	// referred says that the program will send the ids in place of the answers, as the AI SDK does.
 	referred bool
 }
 
-func (s *sources) read(id string, content, metadata []byte) {
+func (s *answerSources) read(id string, content, metadata []byte) {
 	if strings.Contains(id, "_cw") {
 		s.readChains([]byte(`"`+id+`"`), idDepth)
 	}
@@ -67,12 +67,12 @@ func (s *sources) read(id string, content, metadata []byte) {
 	}
 }
 
-func (s *sources) readChains(value []byte, depth int) {
+func (s *answerSources) readChains(value []byte, depth int) {
 	if depth < 0 || !bytes.Contains(value, []byte("_cw")) {
 		return
 	}
 	for name, member := range modelapi.Members(value) {
-		if !slices.Contains(dictated, name) {
+		if !slices.Contains(modelWrittenMembers, name) {
 			s.readChains(member, depth-1)
 		}
 	}
@@ -89,9 +89,10 @@ func (s *sources) readChains(value []byte, depth int) {
 	}
 }
 
-// updateCopies follows a command that was carried out. If it fails, a repetition of the command completes it.
+// updateCopies applies a stored command to the working copies of its session. If that fails, repeating the command
+// completes the update.
 func (g *Guard) updateCopies(ctx context.Context, cmd *session.Command) (err error) {
-	var from sources
+	var from answerSources
 	switch do := cmd.Do.(type) {
 	case session.Append:
 		for i := range do.Messages {
@@ -118,22 +119,23 @@ func (g *Guard) updateCopies(ctx context.Context, cmd *session.Command) (err err
 		session.EraseLabel, session.EraseDue, session.RecordApproval:
 	}
 	if len(from.chains)+len(from.fallbacks) > 0 {
-		err = g.adoptSources(ctx, cmd, &from)
+		err = g.linkSourceChains(ctx, cmd, &from)
 	}
-	if err != nil && !ended(err) {
+	if err != nil && !isErasedOrExpired(err) {
 		return fmt.Errorf("the write is stored, but the session's working copy is not up to date; repeat the write: %w", err)
 	}
 	return nil
 }
 
-// adoptSources makes the chains from which answers come working copies of the command's session, and moves their fallback labels
-// to that session. It does so only for a client that could write those answers into the chains, and so never for a customer.
-func (g *Guard) adoptSources(ctx context.Context, cmd *session.Command, from *sources) error {
+// linkSourceChains links the chains from which a command's answers come to the command's session, as its working copies. It
+// moves their fallback labels to that session. It does so only for a client that could write those answers into the
+// chains, and so never for a customer.
+func (g *Guard) linkSourceChains(ctx context.Context, cmd *session.Command, from *answerSources) error {
 	who, err := ClientOf(ctx)
 	if err != nil || session.IsChain(cmd.Session) || who != nil && !who.MaySay(modelapi.Assistant) {
 		return err
 	}
-	original, err := g.current(ctx, cmd)
+	original, err := g.currentSession(ctx, cmd)
 	if err != nil {
 		return err
 	}
@@ -146,14 +148,14 @@ func (g *Guard) adoptSources(ctx context.Context, cmd *session.Command, from *so
 		if Permit(who, Reach{token.Write, cmd.Space, id}) != nil {
 			continue
 		}
-		if err := g.adopt(ctx, cmd, &original, id, from.referred); err != nil && !ended(err) {
+		if err := g.linkChain(ctx, cmd, &original, id, from.referred); err != nil && !isErasedOrExpired(err) {
 			return err
 		}
 	}
 	return nil
 }
 
-func (g *Guard) adopt(ctx context.Context, cmd *session.Command, original *session.Document, id string, referred bool) error {
+func (g *Guard) linkChain(ctx context.Context, cmd *session.Command, original *session.Document, id string, referred bool) error {
 	chain, err := g.node.Session(WithBrief(ctx), cmd.Space, id)
 	if errors.Is(err, session.ErrNoSession) || errors.Is(err, refusal.ErrSessionAway) {
 		if err := g.openCopy(ctx, cmd, original, id); err != nil && !errors.Is(err, session.ErrSessionExists) {
@@ -165,17 +167,17 @@ func (g *Guard) adopt(ctx context.Context, cmd *session.Command, original *sessi
 		return err
 	}
 	if !session.HasLabel(chain.Labels, copyLabelOf(original.ID)) {
-		some, all, err := g.shareTurns(ctx, cmd.Space, id, original.ID)
+		some, all, err := g.compareTurns(ctx, cmd.Space, id, original.ID)
 		if err != nil || !some {
 			return err
 		}
 		if chain.Labels[session.MatchedLabel] != "" { // equal words have linked the chain to another person's session
-			if err := g.unlink(ctx, cmd, &chain); err != nil {
+			if err := g.unlinkCopy(ctx, cmd, &chain); err != nil {
 				return err
 			}
 		}
 		if !all {
-			return g.namePerson(ctx, cmd, original, &chain)
+			return g.labelChainWithUser(ctx, cmd, original, &chain)
 		}
 	}
 	fallback := session.WithoutKeys(chain.Labels, session.SortedKeys(session.WithoutFallback(chain.Labels)))
@@ -186,41 +188,41 @@ func (g *Guard) adopt(ctx context.Context, cmd *session.Command, original *sessi
 	if chain.Labels[session.MatchedLabel] != "" {
 		obsolete = append(obsolete, session.MatchedLabel)
 	}
-	return g.align(ctx, cmd, original, &chain, obsolete, referred)
+	return g.alignCopy(ctx, cmd, original, &chain, obsolete, referred)
 }
 
-// namePerson gives a chain without a person the person of a session that has only some of the chain's turns. Such a chain is the
-// only record of the other turns, so it is no working copy.
-func (g *Guard) namePerson(ctx context.Context, cmd *session.Command, original, chain *session.Document) error {
+// labelChainWithUser copies the label "user" from a session to a chain that names no person. It is called if the session has
+// only some of the chain's turns. Such a chain is the only record of the other turns, so it is no working copy.
+func (g *Guard) labelChainWithUser(ctx context.Context, cmd *session.Command, original, chain *session.Document) error {
 	user := original.Labels[session.UserLabel]
 	if user == "" || session.IsShared(original.Labels) || len(session.NamesIn(chain.Labels)) > 0 {
 		return nil
 	}
-	return g.writeBeside(ctx, cmd, chain.ID, session.PatchLabels{Set: map[string]string{session.UserLabel: user}})
+	return g.writeAsSameAuthor(ctx, cmd, chain.ID, session.PatchLabels{Set: map[string]string{session.UserLabel: user}})
 }
 
 // openCopy opens a chain that another node has written and this node lacks. The sync merges both, even after an erasure. Of two
 // openings only one shows its labels, so the labels are a write of their own.
 func (g *Guard) openCopy(ctx context.Context, cmd *session.Command, original *session.Document, id string) error {
 	labels := session.PatchLabels{Set: labelsForCopy(nil, original.ID, waiting.Without(original.Labels))}
-	_, err := g.node.WriteAll(ctx, []session.Command{beside(cmd, id, session.OpenSession{TTL: ChainTTL}), beside(cmd, id, labels)}, Local)
+	_, err := g.node.WriteAll(ctx, []session.Command{commandOfSameAuthor(cmd, id, session.OpenSession{TTL: ChainTTL}), commandOfSameAuthor(cmd, id, labels)}, Local)
 	return err
 }
 
-// align gives a working copy the labels and the deadline of its session, and removes some labels. If the session has no
+// alignCopy gives a working copy the labels and the deadline of its session, and removes some labels. If the session has no
 // deadline, the copy keeps its own, unless the program refers to its items.
-func (g *Guard) align(ctx context.Context, cmd *session.Command, original, chain *session.Document, obsolete []string, referred bool) error {
+func (g *Guard) alignCopy(ctx context.Context, cmd *session.Command, original, chain *session.Document, obsolete []string, referred bool) error {
 	patch := session.PatchLabels{Set: labelsForCopy(chain.Labels, original.ID, waiting.Without(original.Labels)), Remove: obsolete}
 	if len(patch.Set)+len(patch.Remove) > 0 {
-		if err := g.writeBeside(ctx, cmd, chain.ID, patch); err != nil {
+		if err := g.writeAsSameAuthor(ctx, cmd, chain.ID, patch); err != nil {
 			return err
 		}
 	}
 	switch {
 	case original.ExpiresAt != nil:
-		return g.writeBeside(ctx, cmd, chain.ID, session.SetExpiry{At: original.ExpiresAt.Add(copyGrace)})
+		return g.writeAsSameAuthor(ctx, cmd, chain.ID, session.SetExpiry{At: original.ExpiresAt.Add(copyGrace)})
 	case referred && chain.ExpiresAt != nil:
-		return g.writeBeside(ctx, cmd, chain.ID, session.SetExpiry{Never: true})
+		return g.writeAsSameAuthor(ctx, cmd, chain.ID, session.SetExpiry{Never: true})
 	}
 	return nil
 }
@@ -231,7 +233,7 @@ func (g *Guard) markFallback(ctx context.Context, cmd *session.Command, original
 	if len(labels) == 0 {
 		return nil
 	}
-	return g.writeBeside(ctx, cmd, original.ID, session.PatchLabels{Set: labels})
+	return g.writeAsSameAuthor(ctx, cmd, original.ID, session.PatchLabels{Set: labels})
 }
 
 // question is a message of the user.
@@ -248,9 +250,9 @@ func (q question) isPartOf(asked question) bool {
 	return strings.Contains(asked.words, q.words)
 }
 
-// shareTurns reports whether some turns of a chain, and whether all of them, have a question of a session. An answer alone says
+// compareTurns reports whether some turns of a chain, and whether all of them, have a question of a session. An answer alone says
 // nothing about the person: it may be a greeting that every conversation gets.
-func (g *Guard) shareTurns(ctx context.Context, space, chain, original string) (some, all bool, _ error) {
+func (g *Guard) compareTurns(ctx context.Context, space, chain, original string) (some, all bool, _ error) {
 	turns, err := g.latestTurns(ctx, space, chain)
 	if err != nil {
 		return false, false, err
@@ -304,17 +306,17 @@ func (g *Guard) latestTurns(ctx context.Context, space, id string) (turns [][]qu
 // alignCopies passes a change of a session's labels or deadline on to its working copies.
 func (g *Guard) alignCopies(ctx context.Context, cmd *session.Command) error {
 	return g.forEachCopy(ctx, cmd, func(chain *session.Document) error {
-		original, err := g.current(ctx, cmd)
+		original, err := g.currentSession(ctx, cmd)
 		if err != nil {
 			return err
 		}
-		return g.align(ctx, cmd, &original, chain, nil, false)
+		return g.alignCopy(ctx, cmd, &original, chain, nil, false)
 	})
 }
 
 // removeCopies erases or clears the working copies of a session.
 func (g *Guard) removeCopies(ctx context.Context, cmd *session.Command, do session.Action) error {
-	return g.forEachCopy(ctx, cmd, func(chain *session.Document) error { return g.writeBeside(ctx, cmd, chain.ID, do) })
+	return g.forEachCopy(ctx, cmd, func(chain *session.Document) error { return g.writeAsSameAuthor(ctx, cmd, chain.ID, do) })
 }
 
 func (g *Guard) forEachCopy(ctx context.Context, cmd *session.Command, change func(*session.Document) error) error {
@@ -330,7 +332,7 @@ func (g *Guard) forEachCopy(ctx context.Context, cmd *session.Command, change fu
 			if !session.IsChain(chains[i].ID) {
 				continue
 			}
-			if err := change(&chains[i]); err != nil && !ended(err) {
+			if err := change(&chains[i]); err != nil && !isErasedOrExpired(err) {
 				return err
 			}
 		}
@@ -350,14 +352,14 @@ func (g *Guard) ReleaseChain(ctx context.Context, cmd *session.Command) error {
 	if err != nil || !session.IsWorkingCopy(chain.ID, chain.Labels) {
 		return err
 	}
-	return g.unlink(ctx, cmd, &chain)
+	return g.unlinkCopy(ctx, cmd, &chain)
 }
 
-// unlink takes the link to its sessions from a working copy, and their deadline. If only the words of a question have made that
-// link, the other labels go too.
-func (g *Guard) unlink(ctx context.Context, cmd *session.Command, chain *session.Document) error {
+// unlinkCopy removes a working copy's link to its sessions, and the deadline that it had from them. If only the words of a
+// question have made that link, the other labels go too.
+func (g *Guard) unlinkCopy(ctx context.Context, cmd *session.Command, chain *session.Document) error {
 	if chain.ExpiresAt != nil {
-		if err := g.writeBeside(ctx, cmd, chain.ID, session.SetExpiry{Never: true, Lifts: true}); err != nil {
+		if err := g.writeAsSameAuthor(ctx, cmd, chain.ID, session.SetExpiry{Never: true, Lifts: true}); err != nil {
 			return err
 		}
 	}
@@ -366,11 +368,12 @@ func (g *Guard) unlink(ctx context.Context, cmd *session.Command, chain *session
 		keys = slices.DeleteFunc(keys, func(key string) bool { return session.MainKey(key) != session.CopyLabel })
 	}
 	chain.Labels = session.WithoutKeys(chain.Labels, keys)
-	return g.writeBeside(ctx, cmd, chain.ID, session.PatchLabels{Remove: keys})
+	return g.writeAsSameAuthor(ctx, cmd, chain.ID, session.PatchLabels{Remove: keys})
 }
 
-// current returns the session that has the name of a command's session. An earlier command of a batch may have renewed the name.
-func (g *Guard) current(ctx context.Context, cmd *session.Command) (session.Document, error) {
+// currentSession returns the session that has the name of a command's session. An earlier command of a batch may have
+// renewed the name.
+func (g *Guard) currentSession(ctx context.Context, cmd *session.Command) (session.Document, error) {
 	id, err := g.node.Locate(cmd.Space, nameOf(cmd.Session))
 	if err != nil {
 		return session.Document{}, err
@@ -378,20 +381,20 @@ func (g *Guard) current(ctx context.Context, cmd *session.Command) (session.Docu
 	return g.node.Session(WithBrief(ctx), cmd.Space, id)
 }
 
-func (g *Guard) writeBeside(ctx context.Context, cmd *session.Command, id string, do session.Action) error {
-	_, err := g.node.Write(WithBrief(ctx), beside(cmd, id, do), Local)
+func (g *Guard) writeAsSameAuthor(ctx context.Context, cmd *session.Command, id string, do session.Action) error {
+	_, err := g.node.Write(WithBrief(ctx), commandOfSameAuthor(cmd, id, do), Local)
 	return err
 }
 
-// beside returns a further command in the name of a command's author.
-func beside(cmd *session.Command, id string, do session.Action) session.Command {
+// commandOfSameAuthor returns a further command in the name of a command's author.
+func commandOfSameAuthor(cmd *session.Command, id string, do session.Action) session.Command {
 	return session.Command{Space: cmd.Space, Session: id, Actor: cmd.Actor, Subject: cmd.Subject, Do: do}
 }
 
 func copyLabelOf(id string) string { return session.CopyLabel + "=" + nameOf(id) }
 
-// ended reports whether an error says that a session was erased or has expired.
-func ended(err error) bool {
+// isErasedOrExpired reports whether an error says that a session was erased or has expired.
+func isErasedOrExpired(err error) bool {
 	return errors.Is(err, session.ErrSessionErased) || errors.Is(err, session.ErrSessionExpired)
 }
 
