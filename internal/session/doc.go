@@ -10,8 +10,11 @@
 // All of them are pure: no IO, no goroutines, no clock. Feeds, chains and frames belong to package protocol, and the rules
 // for merging single values to package conflict.
 //
-// The caller applies an op after all ops that it depends on, stores it by [PutRecord] in the same transaction, and never
-// encodes an op twice.
+// The caller applies an op after all ops that it depends on, stores it by [PutRecord] in the same transaction, and
+// never encodes an op twice.
+//
+// The package also has the keys of the indexes that are written with the ops, such as those of erasures and of files.
+// Through a [MemoSource], pure code uses the store's cache of results.
 //
 // HAZARD: a record that must exist and does not is damage. It is reported as a [CorruptError], never shown as absence.
 //

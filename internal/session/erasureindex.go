@@ -19,12 +19,12 @@ import (
 // requests have caused are therefore listed under T/ too, in the same form.
 
 const (
-	prefix      = "t/"
-	partsPrefix = "T/"
+	erasureIndexPrefix = "t/"
+	erasurePartsPrefix = "T/"
 )
 
-// IsListedErasure reports whether an op belongs into the index. Retention and clearing are not requests to erase. The erasure of an
-// earlier session of a name is a part of the erasure of that name.
+// IsListedErasure reports whether an op belongs in the index of erasures. Retention and clearing are not requests to
+// erase. The erasure of an earlier session of a name is a part of the erasure of that name.
 func IsListedErasure(op *Op) bool {
 	if x, erases := op.Body.(Erase); erases {
 		return !x.Forget && !x.Implied
@@ -33,12 +33,13 @@ func IsListedErasure(op *Op) bool {
 	return byLabel
 }
 
-// NoteErasure puts an op into the index if it belongs there. For a label it also writes the note of [RemainsKey].
+// NoteErasure puts an op into the index of erasures if it belongs there. For a label it also writes the note of
+// [RemainsKey].
 func NoteErasure(tx Tx, op *Op) error {
 	if !IsListedErasure(op) {
 		return nil
 	}
-	if err := errors.Join(tx.Put(keyOf(prefix, op), nil), NoteErasurePart(tx, op)); err != nil {
+	if err := errors.Join(tx.Put(erasureIndexKey(erasureIndexPrefix, op), nil), NoteErasurePart(tx, op)); err != nil {
 		return fmt.Errorf("list erasure %v: %w", op.Dot, err)
 	}
 	if _, byLabel := op.Body.(LabelErasure); !byLabel {
@@ -59,10 +60,10 @@ func NoteErasurePart(tx Tx, op *Op) error {
 	if !IsErasurePart(op) {
 		return nil
 	}
-	return tx.Put(keyOf(partsPrefix, op), nil)
+	return tx.Put(erasureIndexKey(erasurePartsPrefix, op), nil)
 }
 
-func keyOf(prefix string, op *Op) []byte {
+func erasureIndexKey(prefix string, op *Op) []byte {
 	return binary.BigEndian.AppendUint64([]byte(prefix+op.Space+"\x00"+string(op.Dot.Origin)+"\x00"), uint64(op.Dot.Seq))
 }
 
@@ -75,20 +76,22 @@ func RemainsKey(space string, request vclock.Dot) []byte {
 	return []byte(RemainsPrefix + "\x00" + space + " " + request.String())
 }
 
-// RemainsValue encodes a note: when the deletion was asked for, and how often the note was written.
+// RemainsValue encodes the note at a [RemainsKey]: when the deletion was asked for, and how often the note was written.
 func RemainsValue(since, times uint64) []byte {
 	return binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(nil, since), times)
 }
 
-// ErasureDots returns the entries of a space, by origin and number.
-func ErasureDots(r Reader, space string) ([]vclock.Dot, error) { return dotsBelow(r, prefix, space) }
-
-// ErasureParts returns those entries of a space for which [IsErasurePart] holds.
-func ErasureParts(r Reader, space string) ([]vclock.Dot, error) {
-	return dotsBelow(r, partsPrefix, space)
+// ErasureDots returns the ops of a space that the index of erasures lists, by origin and number.
+func ErasureDots(r Reader, space string) ([]vclock.Dot, error) {
+	return listErasureIndex(r, erasureIndexPrefix, space)
 }
 
-func dotsBelow(r Reader, prefix, space string) (dots []vclock.Dot, _ error) {
+// ErasureParts returns those of the [ErasureDots] for which [IsErasurePart] holds.
+func ErasureParts(r Reader, space string) ([]vclock.Dot, error) {
+	return listErasureIndex(r, erasurePartsPrefix, space)
+}
+
+func listErasureIndex(r Reader, prefix, space string) (dots []vclock.Dot, _ error) {
 	begin := []byte(prefix + space + "\x00")
 	for e, err := range r.Scan(begin, nil, false) {
 		if err != nil {

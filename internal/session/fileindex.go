@@ -15,16 +15,16 @@ import (
 //     outlive its op, so readers check the op.
 //   - The notice r/<space>\0<session> says that the session has new entries. The node deletes it after reading them.
 
-// The prefixes of all entries and of all notices.
+// The key prefixes of all entries and of all notices of the file index.
 const (
-	FileEntries = "j/"
-	FileNotices = "r/"
+	FileEntryPrefix  = "j/"
+	FileNoticePrefix = "r/"
 )
 
 // MayNameFile reports whether an encoded op or a JSON text may name a file. It is false for nearly all ops.
 func MayNameFile(encoded []byte) bool { return bytes.Contains(encoded, []byte("sha256-")) }
 
-// AddFileEntry writes the entry and the notice for an op.
+// AddFileEntry writes the entry and the notice of the file index for an op.
 func AddFileEntry(tx interface{ Put(key, value []byte) error }, space, session string, op vclock.Dot) error {
 	if err := tx.Put(FileEntryKey(space, session, op), nil); err != nil {
 		return err
@@ -32,23 +32,23 @@ func AddFileEntry(tx interface{ Put(key, value []byte) error }, space, session s
 	return tx.Put(FileNoticeKey(space, session), nil)
 }
 
-// FileEntriesOf returns the prefix of the entries of a session.
+// FileEntriesOf returns the key prefix of a session's entries in the file index.
 func FileEntriesOf(space, session string) []byte {
-	return []byte(FileEntries + space + "\x00" + session + "\x00")
+	return []byte(FileEntryPrefix + space + "\x00" + session + "\x00")
 }
 
-// FileEntryKey returns the key of an op's entry.
+// FileEntryKey returns the key of an op's entry in the file index.
 func FileEntryKey(space, session string, op vclock.Dot) []byte {
 	key := append(append(FileEntriesOf(space, session), op.Origin...), 0)
 	return binary.BigEndian.AppendUint64(key, uint64(op.Seq))
 }
 
-// FileNoticeKey returns the key of a session's notice.
+// FileNoticeKey returns the key of a session's notice in the file index.
 func FileNoticeKey(space, session string) []byte {
-	return []byte(FileNotices + space + "\x00" + session)
+	return []byte(FileNoticePrefix + space + "\x00" + session)
 }
 
-// ParseFileKey reads the key of an entry or a notice. A notice has the zero dot.
+// ParseFileKey reads the key of an entry or a notice of the file index. A notice has the zero dot.
 func ParseFileKey(key []byte) (space, session string, op vclock.Dot) {
 	_, rest, _ := bytes.Cut(key, []byte("/"))
 	spaceName, rest, _ := bytes.Cut(rest, []byte{0})

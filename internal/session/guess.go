@@ -5,9 +5,9 @@ import (
 	"crypto/sha256"
 )
 
-// RefuseGuess keeps a token from testing guesses of content that somebody else has written, and that was redacted since. The
-// digest of that request outlasts the redaction, so that its author's retry is recognised. A request of another subject under
-// the same idempotency key gets a digest that never matches.
+// RefuseGuess keeps a client from testing guesses of redacted content that somebody else has written. The digest of
+// that request outlasts the redaction, so that its author's retry is recognised. A request of another subject under the
+// same idempotency key gets a digest that never matches.
 func (rd *Source) RefuseGuess(cmd *Command) error {
 	if cmd.Key == "" || cmd.Subject == "" || rd.Head == nil || !rd.Head.HasEdits {
 		return nil

@@ -77,8 +77,8 @@ func (x *Remove) survivorOf(id string) string {
 	return ""
 }
 
-// Settling returns the removal that has settled the message with an id, or nil.
-func (rd *Source) Settling(id string) (*Remove, error) {
+// SettlingRemoval returns the removal that has settled the message with an id, or nil.
+func (rd *Source) SettlingRemoval(id string) (*Remove, error) {
 	if !rd.Head.HasRemovals() || !ValidName(id) {
 		return nil, nil
 	}
@@ -105,7 +105,7 @@ func (rd *Source) Settling(id string) (*Remove, error) {
 // Survivor returns the id of the message that stands for a removed copy. It returns any other id as it is.
 func (rd *Source) Survivor(id string) (string, error) {
 	for passed := []string(nil); !slices.Contains(passed, id); {
-		x, err := rd.Settling(id)
+		x, err := rd.SettlingRemoval(id)
 		if x == nil {
 			return id, err
 		}

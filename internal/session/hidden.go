@@ -10,8 +10,8 @@ import (
 // that gets the removal first never hides it. So no node may empty the put by itself. Instead the core redacts the message
 // again. That redaction has seen the put, and holds at every node in any order.
 
-// OnlyHidden returns the puts of a redacted message that have content, and that no redaction had seen.
-func (rd *Source) OnlyHidden(id string) (hidden []vclock.Dot, _ error) {
+// HiddenPuts returns the puts of a redacted message that have content, and that no redaction had seen.
+func (rd *Source) HiddenPuts(id string) (hidden []vclock.Dot, _ error) {
 	edits, err := EditsAt(rd.Reader, rd.Space, rd.Session, id)
 	if err != nil || !edits.Redacted || !rd.Head.PutAgain {
 		return nil, err
@@ -54,7 +54,7 @@ func hasContent(op *Op) bool {
 	return op.Fate == Intact && len(x.Content)+len(x.ToolCalls)+len(x.Metadata)+len(x.More) > 0
 }
 
-// HiddenMessages lists the messages of a session for which [Source.OnlyHidden] finds a put.
+// HiddenMessages lists the messages of a session for which [Source.HiddenPuts] finds a put.
 func HiddenMessages(r Reader, space, session string) (ids []string, _ error) {
 	m, err := HeadAt(r, space, session)
 	if m == nil || m.Gone() || !m.PutAgain || !m.HasEdits {
@@ -66,7 +66,7 @@ func HiddenMessages(r Reader, space, session string) (ids []string, _ error) {
 	}
 	src := Source{Reader: r, Space: space, Session: session, Head: m}
 	for _, id := range SortedKeys(puts) {
-		hidden, err := src.OnlyHidden(id)
+		hidden, err := src.HiddenPuts(id)
 		if err != nil {
 			return nil, err
 		}

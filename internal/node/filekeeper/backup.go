@@ -153,7 +153,7 @@ func (k *Keeper) ListBackup(ctx context.Context, to inventory.Backup, r session.
 func (k *Keeper) sessionsToList(ctx context.Context, to inventory.Backup, r session.Reader) (map[files.Session]bool, error) {
 	sessions := map[files.Session]bool{}
 	if since, _ := to.Files(); since.IsZero() && k.prefetch.Indexed() {
-		for e, err := range r.Scan([]byte(session.FileEntries), nil, false) {
+		for e, err := range r.Scan([]byte(session.FileEntryPrefix), nil, false) {
 			if err != nil {
 				return nil, err
 			}

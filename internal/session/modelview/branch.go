@@ -97,7 +97,7 @@ func (v *modelView) followsCopy(b conflict.Branch) (bool, error) {
 		return false, err
 	}
 	put, _ := op.Body.(session.Put)
-	settling, err := v.Settling(put.Parent)
+	settling, err := v.SettlingRemoval(put.Parent)
 	return settling != nil, err
 }
 

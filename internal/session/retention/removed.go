@@ -169,7 +169,7 @@ func (s *scrubbing) fateBy(cause *session.Op, takes func(id string) bool, op *se
 	}
 	if _, completes := op.Body.(session.Complete); caused && !completes && id != "" && s.Head.PutAgain {
 		var hidden []vclock.Dot
-		hidden, err = s.OnlyHidden(id)
+		hidden, err = s.HiddenPuts(id)
 		waits := func(put vclock.Dot) bool { return put == op.Dot || followsMessage(op) && op.Deps.Covers(put) }
 		caused = !slices.ContainsFunc(hidden, waits)
 	}

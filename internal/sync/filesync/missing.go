@@ -168,7 +168,7 @@ func (p *Prefetch) look() bool {
 
 func (p *Prefetch) readNotices(r session.Reader) error {
 	p.noticed, p.unsure = nil, false
-	for e, err := range r.Scan([]byte(session.FileNotices), nil, false) {
+	for e, err := range r.Scan([]byte(session.FileNoticePrefix), nil, false) {
 		if p.unsure = len(p.noticed) == lookBatch; p.unsure || err != nil {
 			return err
 		}
@@ -180,7 +180,7 @@ func (p *Prefetch) readNotices(r session.Reader) error {
 
 // walkIndex marks the next sessions of the index as stale. One walk follows each start.
 func (p *Prefetch) walkIndex(r session.Reader) error {
-	for e, err := range r.Scan([]byte(session.FileEntries), p.cursor, false) {
+	for e, err := range r.Scan([]byte(session.FileEntryPrefix), p.cursor, false) {
 		if err != nil {
 			return err
 		}

@@ -258,7 +258,7 @@ func TestPrefetchGoesAroundLostFiles(t *testing.T) {
 	s.run(prefetchRetry + time.Second)
 	s.want(0, 0, "good late")
 	s.MustUpdate(func(tx session.Tx) error {
-		for e, err := range tx.Scan([]byte(session.FileEntries), nil, false) {
+		for e, err := range tx.Scan([]byte(session.FileEntryPrefix), nil, false) {
 			if _, id, _ := session.ParseFileKey(e.Key); err != nil || !slices.Contains(s.fetched, id) {
 				t.Errorf("the index still has %q, %v", e.Key, err)
 			}
