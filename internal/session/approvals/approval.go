@@ -92,19 +92,19 @@ func InCopy(changes []session.CopiedChange) []Approval {
 		}
 		if a != nil { // otherwise a clearing has removed the request
 			ofStep[c.Op] = a
-			a.take(c, result)
+			a.addStep(c, result)
 		}
 	}
 	list := make([]Approval, len(all))
 	for i, a := range all {
-		a.conclude()
+		a.setStatus()
 		list[i] = *a
 	}
 	return list
 }
 
-// take adds the step that a claim and its result record, unless the step repeats another one.
-func (a *Approval) take(c *session.CopiedChange, result json.RawMessage) {
+// addStep adds the step that a claim and its result record, unless the step repeats another one.
+func (a *Approval) addStep(c *session.CopiedChange, result json.RawMessage) {
 	var d *Details
 	if json.Unmarshal(result, &d) != nil || d == nil { // nobody may approve or run what cannot be read
 		a.Redacted, d = true, &Details{}
@@ -129,8 +129,8 @@ func (a *Approval) take(c *session.CopiedChange, result json.RawMessage) {
 	}
 }
 
-// conclude chooses the decision and the outcome that count, and sets the status.
-func (a *Approval) conclude() {
+// setStatus chooses the decision and the outcome that count, and sets the status.
+func (a *Approval) setStatus() {
 	a.Status = Waiting
 	if len(a.Decisions) > 0 {
 		refusal := slices.IndexFunc(a.Decisions, func(d *Decision) bool { return d.Verdict == string(session.StepRefuse) })
