@@ -26,7 +26,7 @@ func checkStale(r session.Reader, env build.Env, cmd *session.Command, m *sessio
 	if cmd.Waited.Age == 0 || erases || redacts {
 		return nil
 	}
-	w, err := waitedOf(r, env, cmd)
+	w, err := delayedWriteOf(r, env, cmd)
 	if err != nil {
 		return err
 	}
@@ -44,7 +44,7 @@ func checkStale(r session.Reader, env build.Env, cmd *session.Command, m *sessio
 		if err != nil {
 			return err
 		}
-		requests = slices.DeleteFunc(requests, func(q session.ErasureRequest) bool { return !w.within(w.Age, q.Op.Dot, q.Body.At) })
+		requests = slices.DeleteFunc(requests, func(q session.ErasureRequest) bool { return !w.madeWithin(w.Age, q.Op.Dot, q.Body.At) })
 		if len(requests) == 0 {
 			continue
 		}
@@ -66,7 +66,7 @@ func checkStale(r session.Reader, env build.Env, cmd *session.Command, m *sessio
 
 // cameBackFirst reports whether the session got a label in knowledge of the requests, and before the command was made. The command
 // then follows the requests too, whatever their dates are.
-func cameBackFirst(r session.Reader, w *waited, cmd *session.Command, label session.Digest, requests []session.ErasureRequest) (bool, error) {
+func cameBackFirst(r session.Reader, w *delayedWrite, cmd *session.Command, label session.Digest, requests []session.ErasureRequest) (bool, error) {
 	writes, err := session.LabelWrites(r, cmd.Space, cmd.Session, label)
 	return slices.ContainsFunc(writes, func(op session.Op) bool {
 		unknown := func(q session.ErasureRequest) bool { return !q.KnownTo(&op) }
@@ -76,7 +76,7 @@ func cameBackFirst(r session.Reader, w *waited, cmd *session.Command, label sess
 
 // checkEarlierSessions goes back through the sessions of a name to the one that the command was made for. It refuses the
 // command if that session was erased since, or has expired with an earlier attempt in it.
-func checkEarlierSessions(r session.Reader, w *waited, cmd *session.Command) error {
+func checkEarlierSessions(r session.Reader, w *delayedWrite, cmd *session.Command) error {
 	name, generation := session.NameOf(cmd.Session)
 	retried := false // the first attempt was made before a later session began
 	for back := range min(generation+1, maxGenerations) {
@@ -98,7 +98,7 @@ func checkEarlierSessions(r session.Reader, w *waited, cmd *session.Command) err
 		}
 		opened := m.Opens[0].Rank
 		heard := func(o session.Opening) bool { return w.heard.Covers(o.Rank.Dot) }
-		if slices.ContainsFunc(m.Opens, heard) || !w.before(opened.Dot, opened.Stamp) {
+		if slices.ContainsFunc(m.Opens, heard) || !w.madeBefore(opened.Dot, opened.Stamp) {
 			return nil
 		}
 		retried = w.triedBefore(opened.Dot, opened.Stamp)
@@ -121,7 +121,7 @@ func checkNotIn(expired *session.Source, cmd *session.Command) error {
 
 // checkErasures refuses a command that was made before all requests that have erased a session. If the command was made
 // for that session, only trusted clocks can show that it came later.
-func checkErasures(r session.Reader, w *waited, cmd *session.Command, id string, m *session.Head) error {
+func checkErasures(r session.Reader, w *delayedWrite, cmd *session.Command, id string, m *session.Head) error {
 	var refusal error
 	for op, err := range erase.ErasuresOf(r, cmd.Space, id, m) {
 		if err != nil {
@@ -141,7 +141,7 @@ func checkErasures(r session.Reader, w *waited, cmd *session.Command, id string,
 			}
 			dot, at = request.Dot, request.Body.(session.LabelErasure).At
 		}
-		late := w.within(w.Age, dot, at) || w.madeFor(m) && !w.surelyAfter(dot, at)
+		late := w.madeWithin(w.Age, dot, at) || w.madeFor(m) && !w.surelyAfter(dot, at)
 		if !late {
 			return nil
 		}
@@ -172,7 +172,7 @@ func useKeys(src *session.Source, env build.Env, cmd *session.Command) error {
 	if err != nil {
 		return err
 	}
-	w, err := waitedOf(src.Reader, env, cmd)
+	w, err := delayedWriteOf(src.Reader, env, cmd)
 	if err != nil {
 		return err
 	}
@@ -188,7 +188,7 @@ func useKeys(src *session.Source, env build.Env, cmd *session.Command) error {
 }
 
 // clearedSince reports whether clearings have seen one of the ops, and all of those were made after the write's first attempt.
-func clearedSince(src *session.Source, w *waited, ops []vclock.Dot) (cleared bool, _ error) {
+func clearedSince(src *session.Source, w *delayedWrite, ops []vclock.Dot) (cleared bool, _ error) {
 	all, err := src.Cleared()
 	if err != nil || !slices.ContainsFunc(ops, all.Reset.Covers) {
 		return false, err
