@@ -57,10 +57,10 @@ func (w *Builder) Ops(env Env, bodies []session.Body) ([]session.Op, error) {
 	if err := w.PlanDeps(env, bodies[0]); err != nil {
 		return nil, err
 	}
-	if err := w.noteSaw(env, bodies); err != nil {
+	if err := w.planSawOps(env, bodies); err != nil {
 		return nil, err
 	}
-	if err := w.keepEdited(env, bodies[0]); err != nil {
+	if err := w.planProtectingPut(env, bodies[0]); err != nil {
 		return nil, err
 	}
 	dot, deps, last, top := w.Deps.Next, w.Deps.Seen, w.Deps.last, w.Deps.top

@@ -7,8 +7,8 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// noteSaw plans [session.Saw] ops ahead of the command's messages, if the client had seen what the session lacks here.
-func (w *Builder) noteSaw(env Env, bodies []session.Body) error {
+// planSawOps plans [session.Saw] ops ahead of the command's messages, if the client had seen ops that this node lacks.
+func (w *Builder) planSawOps(env Env, bodies []session.Body) error {
 	isPut := func(body session.Body) bool {
 		_, puts := body.(session.Put)
 		return puts
@@ -16,7 +16,7 @@ func (w *Builder) noteSaw(env Env, bodies []session.Body) error {
 	if w.Cmd.Saw == nil && !w.Cmd.SawEarlier || !slices.ContainsFunc(bodies, isPut) {
 		return nil
 	}
-	lacked, err := w.unrecorded()
+	lacked, err := w.unrecordedVersion()
 	if err != nil {
 		return err
 	}
@@ -41,8 +41,8 @@ func (w *Builder) noteSaw(env Env, bodies []session.Body) error {
 	return nil
 }
 
-// unrecorded returns the part of the client's version that neither the session nor one of its [session.Saw] ops has.
-func (w *Builder) unrecorded() (vclock.Vector, error) {
+// unrecordedVersion returns the part of the client's version that neither the session nor one of its [session.Saw] ops has.
+func (w *Builder) unrecordedVersion() (vclock.Vector, error) {
 	if w.Cmd.Saw == nil {
 		return vclock.Vector{}, nil
 	}

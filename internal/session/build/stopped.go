@@ -10,9 +10,10 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// keepEdited plans a second put of a message ahead of its first edit, if package copies may remove that message without a
-// survivor. A core node may have done so already. Its removal takes only the puts that it has seen, so the edit stays.
-func (w *Builder) keepEdited(env Env, body session.Body) error {
+// planProtectingPut plans a second put of a message ahead of its first edit, if package copies may remove that message without a
+// survivor. A core node may have removed the message already. That removal covers only the puts that the core node has
+// seen, so the second put keeps the edited message.
+func (w *Builder) planProtectingPut(env Env, body session.Body) error {
 	x, edits := body.(session.Edit)
 	if !edits || !w.Head.HasHearsay || !session.IsOfEndpoint(x.Message) {
 		return nil
@@ -26,7 +27,7 @@ func (w *Builder) keepEdited(env Env, body session.Body) error {
 	}
 	mayGo := session.IsHearsay(x.Message) && strings.HasPrefix(x.Message, "rs_") // reasoning goes with the copy of its answer
 	if !mayGo {
-		mayGo, err = w.wasLeft(at.Puts[0])
+		mayGo, err = w.clientHadLeft(at.Puts[0])
 	}
 	if !mayGo || err != nil {
 		return err
@@ -52,8 +53,9 @@ func (w *Builder) keepEdited(env Env, body session.Body) error {
 	return nil
 }
 
-// wasLeft reports whether a put belongs to a turn whose client had left. One commit writes a turn, and ends with its closing message.
-func (w *Builder) wasLeft(dot vclock.Dot) (bool, error) {
+// clientHadLeft reports whether a put belongs to a turn whose client had left. One commit writes a turn, and ends with
+// its closing message.
+func (w *Builder) clientHadLeft(dot vclock.Dot) (bool, error) {
 	for ; w.Head.Vector.Covers(dot); dot.Seq++ {
 		op, _, err := session.CoveredOp(w.Tx, w.Cmd.Space, w.Cmd.Session, dot)
 		if errors.Is(err, session.ErrHistoryAway) { // the core has settled what an edge has left there
