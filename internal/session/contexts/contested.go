@@ -10,8 +10,9 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 )
 
-// Contested reports for some paths and for their ancestors whether values compete there: several at the path itself, or one
-// there with those below it. [Render] finds a conflict only in a context that has such a path.
+// Contested reports for some paths and for their ancestors whether values compete there. Either the path has several
+// values, or it has one value and the paths below it have others. [Render] finds a conflict only in a context that has
+// such a path.
 //
 // With an error, the result has all these paths as contested.
 func Contested(src *session.Source, paths []string) (map[string]bool, error) {
