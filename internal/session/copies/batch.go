@@ -36,8 +36,8 @@ func batchRows(feed []*write) (rows [][]*message) {
 	return rows
 }
 
-// pairBatch finds the messages of a batch that its node would have kept if it had had them. Such a message equals its
-// original. If the text of either was redacted, a neighbour must equal the original's neighbour.
+// pairBatch finds the messages of a batch that are copies of messages which the batch's node lacked. Such a message
+// equals its original. If the text of either was redacted, a neighbour must equal the original's neighbour.
 func (w *window) pairBatch(row []*message) error {
 	missed := slices.DeleteFunc(w.missedBy(row), func(m *message) bool { return !m.live })
 	sums := map[*message][sha256.Size]byte{}
@@ -64,13 +64,13 @@ func (w *window) pairBatch(row []*message) error {
 			return unlike
 		case m.words != "" && sums[m] == sums[original]:
 			return equal
-		case i > summary && (original.takenWithout(m) || m.live && m.takenWithout(original)):
+		case i > summary && (original.removedWithoutSeeing(m) || m.live && m.removedWithoutSeeing(original)):
 			return textless
 		}
 		return unlike
 	})
 	a.unpairLoneTextless()
-	a.apply()
+	a.dropCopies()
 	return nil
 }
 
@@ -94,7 +94,7 @@ func (a *alignment) unpairLoneTextless() {
 func (w *window) fingerprint(m *message, edited bool) (sum [sha256.Size]byte, _ error) {
 	put := m.put()
 	msg := session.Message{Content: put.Content, Metadata: put.Metadata}
-	if edited && m.intact() && m.place().entry.Edited {
+	if edited && m.intact() && m.loggedPut().entry.Edited {
 		edits, err := session.EditsAt(w.Reader, w.Space, w.Session, m.id)
 		if err != nil {
 			return sum, err

@@ -17,7 +17,7 @@ func (w *window) carryOver() (cmds []session.Command, _ error) {
 	for _, feed := range w.feeds {
 		for i, op := range slices.Backward(feed) {
 			for _, id := range w.changedBy(feed, i) {
-				do, survivor, err := w.carry(op, id)
+				do, survivor, err := w.actionForSurvivor(op, id)
 				if err != nil {
 					return nil, err
 				}
@@ -58,7 +58,7 @@ func (w *window) changedBy(feed []*write, i int) []string {
 	if x, edits := op.Body.(session.Edit); edits && op.Fate == session.Intact {
 		return []string{x.Message}
 	}
-	if x, redacts := op.Body.(session.Redact); redacts && (!session.IsResent(x.Message) || !takesResponse(feed[i:])) {
+	if x, redacts := op.Body.(session.Redact); redacts && (!session.IsResent(x.Message) || !redactsWholeResponse(feed[i:])) {
 		return []string{x.Message}
 	}
 	if x, removes := op.Body.(session.Remove); removes && !x.Settles && x.Scope != session.AllExpired {
@@ -67,9 +67,10 @@ func (w *window) changedBy(feed []*write, i int) []string {
 	return nil
 }
 
-// takesResponse reports whether some ops begin with the redaction of a whole response, as when it is deleted or its asker is
-// erased. That takes what the request has added, and one node would not have added the copies.
-func takesResponse(ops []*write) bool {
+// redactsWholeResponse reports whether some ops begin with the redaction of a whole response, as when it is deleted or
+// its asker is erased. Such a redaction covers only what the request has added. A single node would not have added the
+// copies, so their originals stay.
+func redactsWholeResponse(ops []*write) bool {
 	for i, op := range ops {
 		x, redacts := op.Body.(session.Redact)
 		if !redacts || op.Actor != ops[0].Actor || int(op.Dot.Seq-ops[0].Dot.Seq) != i {
@@ -82,8 +83,8 @@ func takesResponse(ops []*write) bool {
 	return false
 }
 
-// carry returns what an op about the message id asks of the survivor of that message, or nil.
-func (w *window) carry(op *write, id string) (_ session.Action, survivor string, err error) {
+// actionForSurvivor returns the action that repeats an op on the survivor of the message id, or nil if none is needed.
+func (w *window) actionForSurvivor(op *write, id string) (_ session.Action, survivor string, err error) {
 	survivor = id
 	if m := w.byID[id]; m != nil {
 		survivor = cmp.Or(m.survivor, id)

@@ -33,7 +33,7 @@ func Next(r session.Reader, n session.Unsettled, node string) ([]session.Command
 			rw.Replaces, rw.Survivors = append(rw.Replaces, msg.id), append(rw.Survivors, msg.survivor)
 		}
 	}
-	if len(rw.Replaces) == 0 && !slices.ContainsFunc(w.messages, (*message).lacksPast) {
+	if len(rw.Replaces) == 0 && !slices.ContainsFunc(w.messages, (*message).lacksEarlierTurns) {
 		return nil, nil
 	}
 	if rw.Keep, err = w.order(); err != nil {
@@ -71,13 +71,13 @@ func (w *window) findCopies() error {
 // missedBy returns the messages that may be the originals of a row: its node lacked them, and their authors lacked the row.
 func (w *window) missedBy(row []*message) (missed []*message) {
 	first := row[0]
-	compared := first.compared()
+	compared := first.comparedVersion()
 	for _, m := range w.messages {
 		switch {
 		case m == first || m.seenBy(compared) || m.saw(first):
 		case m.hearsay && first.rank().Compare(m.rank()) < 0:
 		case m.drop && (m.hearsay || m.survivor == "" && !m.live): // another message is the original
-		case !m.live && !m.drop && !m.takenWithout(first): // somebody has seen both, and has kept the row
+		case !m.live && !m.drop && !m.removedWithoutSeeing(first): // somebody has seen both, and has kept the row
 		default:
 			missed = append(missed, m)
 		}
@@ -85,8 +85,9 @@ func (w *window) missedBy(row []*message) (missed []*message) {
 	return missed
 }
 
-// apply drops one message of each pair. That is the hearsay, unless the session needs it and can do without its original.
-func (a *alignment) apply() {
+// dropCopies drops one message of each pair. The dropped one is the hearsay, unless the session needs the hearsay and can do
+// without its original.
+func (a *alignment) dropCopies() {
 	for i, m := range a.row {
 		if a.has(i) && i > 0 && !a.has(i-1) {
 			a.missed[a.at[i]].behind = a.row[i-1]
@@ -97,12 +98,12 @@ func (a *alignment) apply() {
 		original := a.missed[a.at[i]]
 		open := m.call != "" && !slices.ContainsFunc(a.row[i:], func(r *message) bool { return r.put().CallOf == m.id })
 		switch {
-		case original.drop && len(original.takers) == 0: // the program has resent a part of a stopped turn
+		case original.drop && len(original.removers) == 0: // the program has resent a part of a stopped turn
 			original.survivor = m.id
 		case !open:
 			m.drop, m.survivor = true, original.id
 		default:
-			m.survivor, original.needed = original.id, m
+			m.survivor, original.neededCopy = original.id, m
 		}
 	}
 }
@@ -112,7 +113,7 @@ func (a *alignment) apply() {
 func (w *window) keepNeeded() {
 	answered := map[string]bool{}
 	for _, m := range w.messages {
-		if m.live && len(m.takers) == 0 && m.edited() && m.survivor == "" {
+		if m.live && len(m.removers) == 0 && m.edited() && m.survivor == "" {
 			m.drop = false
 		}
 		if m.role == modelapi.Tool && m.live && !m.drop {
@@ -124,11 +125,11 @@ func (w *window) keepNeeded() {
 			m.drop = false
 		}
 		switch {
-		case m.needed == nil || m.drop:
+		case m.neededCopy == nil || m.drop:
 		case m.live && !answered[m.id]:
-			m.drop, m.survivor, m.needed.survivor = true, m.needed.id, ""
-		case len(m.takers) > 0:
-			m.survivor = m.needed.id
+			m.drop, m.survivor, m.neededCopy.survivor = true, m.neededCopy.id, ""
+		case len(m.removers) > 0:
+			m.survivor = m.neededCopy.id
 		}
 	}
 }

@@ -82,11 +82,12 @@ func (w *window) earlierMessages() (ids []string, branched bool, _ error) {
 	return ids, false, nil
 }
 
-// lacksPast reports whether the node of a message has stored none of the earlier turns of its request. Then only the time ties
-// the message to the turns of another site.
-func (m *message) lacksPast() bool { return m.turn != nil && m.turn.Doubt.Unmatched }
+// lacksEarlierTurns reports whether the request of a message had earlier turns that its node lacked, and did not store. Then
+// only the time ties the message to the turns of another site.
+func (m *message) lacksEarlierTurns() bool { return m.turn != nil && m.turn.Doubt.Unmatched }
 
-// hasOrder reports whether the tree has those of some messages that are in the window in their order.
+// hasOrder reports whether the tree already has the messages of keep in that order. Only the messages in the window
+// count.
 func (w *window) hasOrder(keep []session.Kept) (bool, error) {
 	line, err := w.Head.WholeLine(w.Reader, w.Space, w.Session)
 	if err != nil {
@@ -96,7 +97,7 @@ func (w *window) hasOrder(keep []session.Kept) (bool, error) {
 	var spots []views.Spot
 	for _, k := range keep {
 		if m := w.byID[k.ID]; m != nil {
-			slot := m.place().slot
+			slot := m.loggedPut().slot
 			in := slices.IndexFunc(segments, func(s conflict.Segment) bool { return s.From <= slot && slot <= s.To })
 			spots = append(spots, views.Spot{Segment: in, Slot: slot})
 		}
@@ -113,19 +114,19 @@ func (w *window) isBranched() (bool, error) {
 		if m.turn != nil && m.turn.Apart != nil {
 			return true, nil
 		}
-		if !m.live || m.place().entry.Place != 0 {
+		if !m.live || m.loggedPut().entry.Place != 0 {
 			continue
 		}
-		reply, _, err := rd.ReplyAt(m.place().slot)
+		reply, _, err := rd.ReplyAt(m.loggedPut().slot)
 		if err != nil {
 			return false, err
 		}
-		parent := m.place().entry.Parent(new(m.put()))
+		parent := m.loggedPut().entry.Parent(new(m.put()))
 		if slices.ContainsFunc(replies[parent], func(old views.Reply) bool { return reply.Replaces(&old) }) {
 			return true, nil
 		}
 		replies[parent] = append(replies[parent], reply)
-		if parent != "" && w.byID[parent] == nil && !m.place().entry.Root {
+		if parent != "" && w.byID[parent] == nil && !m.loggedPut().entry.Root {
 			continued[parent] = true
 		}
 	}

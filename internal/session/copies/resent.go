@@ -43,7 +43,7 @@ func (w *window) pairResent(row []*message) {
 	}
 	spoken, missed := slices.DeleteFunc(slices.Clone(row), unspoken), slices.DeleteFunc(w.missedBy(row), unspoken)
 	var resentBefore conflict.Rank // the program has sent what is older with an earlier request, if at all
-	compared := row[0].compared()
+	compared := row[0].comparedVersion()
 	for _, m := range w.messages {
 		if m.hearsay && m.seenBy(compared) {
 			resentBefore = m.rank()
@@ -62,9 +62,9 @@ func (w *window) pairResent(row []*message) {
 		}
 		return like
 	})
-	a.unpairDoubts()
+	a.unpairUncertain()
 	a.pairReworded()
-	a.apply()
+	a.dropCopies()
 	for i := len(row) - 2; i >= 0; i-- { // reasoning goes with its answer
 		if row[i].role == resent.Reasoning && row[i+1].drop {
 			row[i].drop = true
@@ -104,7 +104,7 @@ func compareResent(hearsay, m *message) likeness {
 		return equal
 	case resembles(hearsay.words, m.words):
 		return similar
-	case m.takenWithout(hearsay) && !certainlyLater(m, hearsay): // law 1: one node would not have stored it either
+	case m.removedWithoutSeeing(hearsay) && !certainlyLater(m, hearsay): // law 1: one node would not have stored it either
 		return textless
 	}
 	return unlike
@@ -123,9 +123,9 @@ func certainlyLater(m, than *message) bool {
 	return m.Stamp.Trust == clocksync.Synced && than.Stamp.Trust == clocksync.Synced && m.Stamp.Wall > than.Stamp.Wall+clockError
 }
 
-// unpairDoubts undoes the pairs behind the last answer that is certainly a copy, unless they are certain by themselves.
+// unpairUncertain undoes the pairs behind the last answer that is certainly a copy, unless they are certain by themselves.
 // Nothing before that answer is new (law 6).
-func (a *alignment) unpairDoubts() {
+func (a *alignment) unpairUncertain() {
 	for i := len(a.row) - 1; i >= 0; i-- {
 		if !a.has(i) || a.byPlaceAlone(i) {
 			continue
@@ -144,9 +144,10 @@ func (a *alignment) unpairDoubts() {
 	}
 }
 
-// byPlaceAlone reports whether no texts show that the pair at i is one. Such a pair proves nothing about its neighbours.
+// byPlaceAlone reports whether the messages at i were paired only by their position, because a text is gone. Such a
+// pair proves nothing about its neighbours.
 func (a *alignment) byPlaceAlone(i int) bool {
-	return a.like[i] == textless || a.like[i] == paired && a.missed[a.at[i]].takenWithout(a.row[i])
+	return a.like[i] == textless || a.like[i] == paired && a.missed[a.at[i]].removedWithoutSeeing(a.row[i])
 }
 
 // answeredDifferently reports whether both questions of a pair have an answer with a text. People repeat themselves.
@@ -177,8 +178,8 @@ func (a *alignment) pairReworded() {
 	}
 }
 
-// pairBefore looks at the unpaired messages before the pair at i. An answer takes its question along. Earlier turns are paired
-// if there are equally many, and if the original's node had found all turns of its request.
+// pairBefore looks at the unpaired messages before the pair at i. If an answer is paired, so is its question. Earlier
+// turns are paired if there are equally many, and if the original's node had found all turns of its request.
 func (a *alignment) pairBefore(i int, row, missed []*message) {
 	count, original := 0, a.missed[a.at[i]]
 	if len(row) > 0 && len(missed) > 0 && original.role == modelapi.Assistant && !answerAt(missed, len(missed)-1) {

@@ -10,7 +10,7 @@ import (
 func (w *window) dropStopped() {
 	for _, closer := range w.messages {
 		t := closer.turn
-		if t == nil || t.closer != closer || t.Doubt.Left == 0 || !closer.live || w.wasResent(t) {
+		if t == nil || t.closing != closer || t.Doubt.Left == 0 || !closer.live || w.wasResent(t) {
 			continue
 		}
 		t.stopped = slices.ContainsFunc(w.messages, func(m *message) bool { return t.isOvertakenBy(m) && !w.wasContinued(t, m) })
@@ -37,13 +37,13 @@ func (w *window) wasResent(t *turn) bool {
 // question that overtook it.
 func (w *window) wasContinued(t *turn, overtaking *message) bool {
 	return slices.ContainsFunc(w.messages, func(m *message) bool {
-		return (m.role == modelapi.User || m.role == modelapi.Tool) && m.saw(t.closer) && !m.saw(overtaking)
+		return (m.role == modelapi.User || m.role == modelapi.Tool) && m.saw(t.closing) && !m.saw(overtaking)
 	})
 }
 
 // isOvertakenBy reports whether a message is a question that was asked elsewhere while the turn ran.
 func (t *turn) isOvertakenBy(m *message) bool {
-	if m.role != modelapi.User || m.hearsay || m.turn == t || m.saw(t.closer) || t.closer.saw(m) || modelapi.Aside(m.put().Metadata) {
+	if m.role != modelapi.User || m.hearsay || m.turn == t || m.saw(t.closing) || t.closing.saw(m) || modelapi.Aside(m.put().Metadata) {
 		return false
 	}
 	began, asked := t.began(), m.Stamp.Wall
@@ -53,7 +53,7 @@ func (t *turn) isOvertakenBy(m *message) bool {
 	if m.turn != nil && m.turn.Doubt.Left != 0 && asked <= began { // of two stopped turns the later one stays
 		return false
 	}
-	return m.Stamp.Wall >= began && asked <= t.closer.Stamp.Wall
+	return m.Stamp.Wall >= began && asked <= t.closing.Stamp.Wall
 }
 
 // began returns when a turn began, by the clock of its stamps. Unless its client has left, that is exact only to a second.
@@ -62,5 +62,5 @@ func (t *turn) began() uint64 {
 	if took == 0 && t.Response.Completed > t.Response.Created {
 		took = 1000 * (t.Response.Completed - t.Response.Created)
 	}
-	return t.closer.Stamp.Wall - min(took, t.closer.Stamp.Wall)
+	return t.closing.Stamp.Wall - min(took, t.closing.Stamp.Wall)
 }

@@ -42,13 +42,13 @@ type message struct {
 	turn     *turn  // nil if no response has it
 	hearsay  bool
 	live     bool
-	takers   []*write // the ops of clients that redact or remove it
+	removers []*write // the ops of clients that redact or remove it
 
-	behind   *message // a piece of hearsay that stays, and stood before a copy of this message
-	needed   *message // a copy of this call that must stay, because the result is tied to it
-	drop     bool     // it is a copy, or belongs to a stopped turn
-	settled  *write   // the removal by which settling has dropped it
-	survivor string   // with drop: the message that says the same, if that is certain
+	behind     *message // a piece of hearsay that stays, and stood before a copy of this message
+	neededCopy *message // a copy of this call that must stay, because the result is tied to it
+	drop       bool     // it is a copy, or belongs to a stopped turn
+	settled    *write   // the removal by which settling has dropped it
+	survivor   string   // with drop: the message that says the same, if that is certain
 }
 
 // turn is the record of a response.
@@ -62,7 +62,7 @@ type turn struct {
 	Doubt said.Doubt
 	Apart json.RawMessage
 
-	closer  *message
+	closing *message
 	stopped bool
 }
 
@@ -74,7 +74,7 @@ func (m *message) put() session.Put {
 }
 
 // intact reports whether the session shows the message with a text.
-func (m *message) intact() bool { return m.live && m.Fate == session.Intact && len(m.takers) == 0 }
+func (m *message) intact() bool { return m.live && m.Fate == session.Intact && len(m.removers) == 0 }
 
 // seenBy reports whether a version has the message.
 func (m *message) seenBy(v vclock.Vector) bool {
@@ -84,43 +84,43 @@ func (m *message) seenBy(v vclock.Vector) bool {
 // saw reports whether an author of the message had seen another one.
 func (m *message) saw(other *message) bool {
 	return slices.ContainsFunc(m.puts, func(put *write) bool {
-		return (put == m.write || !put.keeps()) && other.seenBy(put.Deps)
+		return (put == m.write || !put.isProtectingPut()) && other.seenBy(put.Deps)
 	})
 }
 
-// keptFrom reports whether an editor's put of the message is concurrent with a removal.
-func (m *message) keptFrom(removal *write) bool {
+// isProtectedFrom reports whether an editor's second put of the message is concurrent with a removal.
+func (m *message) isProtectedFrom(removal *write) bool {
 	return slices.ContainsFunc(m.puts, func(put *write) bool {
-		return put.keeps() && !put.Deps.Covers(removal.Dot) && !removal.Deps.Covers(put.Dot)
+		return put.isProtectingPut() && !put.Deps.Covers(removal.Dot) && !removal.Deps.Covers(put.Dot)
 	})
 }
 
 // edited reports whether a live message has an edit, or the put that an editor writes ahead of one.
 func (m *message) edited() bool {
-	return m.place().entry.Edited || slices.ContainsFunc(m.puts, (*write).keeps)
+	return m.loggedPut().entry.Edited || slices.ContainsFunc(m.puts, (*write).isProtectingPut)
 }
 
-// keeps reports whether an op has the form of the second put that an editor writes; see build/stopped.go.
-func (op *write) keeps() bool {
+// isProtectingPut reports whether an op has the form of the second put that an editor writes; see build/stopped.go.
+func (op *write) isProtectingPut() bool {
 	put, _ := op.Body.(session.Put)
 	return op.Imported && op.Key == "" && session.IsOfEndpoint(put.ID)
 }
 
-// takenWithout reports whether somebody who had not seen another message has redacted or removed this one.
-func (m *message) takenWithout(other *message) bool {
-	return slices.ContainsFunc(m.takers, func(taker *write) bool { return !other.seenBy(taker.Deps) })
+// removedWithoutSeeing reports whether somebody who had not seen another message has redacted or removed this one.
+func (m *message) removedWithoutSeeing(other *message) bool {
+	return slices.ContainsFunc(m.removers, func(taker *write) bool { return !other.seenBy(taker.Deps) })
 }
 
-// compared returns the version with which the author of a message has compared its request.
-func (m *message) compared() vclock.Vector {
+// comparedVersion returns the version with which the author of a message has compared its request.
+func (m *message) comparedVersion() vclock.Vector {
 	if m.turn == nil {
 		return m.Deps
 	}
-	return m.turn.without(m.Deps)
+	return m.turn.withoutUnseenOps(m.Deps)
 }
 
-// without returns a version without the ops that arrived while the model answered.
-func (t *turn) without(v vclock.Vector) vclock.Vector {
+// withoutUnseenOps returns a version without the ops that arrived while the model answered.
+func (t *turn) withoutUnseenOps(v vclock.Vector) vclock.Vector {
 	for _, text := range t.Doubt.Unseen {
 		first, err := vclock.ParseDot(text)
 		if err != nil || !v.Covers(first) { // any client can write metadata
@@ -148,7 +148,7 @@ func readWindow(src session.Source, from uint64) (*window, error) {
 		for _, op := range part {
 			seen := op.Deps
 			put, _ := op.Body.(session.Put)
-			if op.entry.Again && op.keeps() { // a removal may have left the message to this put
+			if op.entry.Again && op.isProtectingPut() { // a removal may have left the message to this put
 				at, live, err := session.LocateMessage(w.Reader, w.Space, w.Session, w.Head, put.ID)
 				if err != nil {
 					return nil, err
@@ -158,7 +158,7 @@ func readWindow(src session.Source, from uint64) (*window, error) {
 				}
 			}
 			if said.HasUnseen(put.Metadata) {
-				seen = turnOf(op).without(seen)
+				seen = turnOf(op).withoutUnseenOps(seen)
 			} else if origins[op.Dot.Origin] { // the op had seen all that the first op of its origin had
 				continue
 			}
@@ -170,7 +170,7 @@ func readWindow(src session.Source, from uint64) (*window, error) {
 			from = min(from, first)
 		}
 	}
-	w.sortOut(log)
+	w.indexLog(log)
 	return w, nil
 }
 
@@ -201,8 +201,8 @@ func (w *window) readSlots(from, end uint64) (part []*write, _ error) {
 	return part, nil
 }
 
-// sortOut finds the feeds, the messages and the turns in a part of the log.
-func (w *window) sortOut(log []*write) {
+// indexLog finds the feeds, the messages and the turns in a part of the log.
+func (w *window) indexLog(log []*write) {
 	feedOf := map[vclock.Origin]int{}
 	for _, op := range log {
 		if _, known := feedOf[op.Dot.Origin]; !known {
@@ -216,7 +216,7 @@ func (w *window) sortOut(log []*write) {
 		w.noteRemoval(op)
 	}
 	for _, m := range w.messages {
-		m.read()
+		m.readContent()
 		w.noteTurn(m)
 	}
 	slices.SortFunc(w.messages, func(a, b *message) int { return a.rank().Compare(b.rank()) })
@@ -239,36 +239,36 @@ func (w *window) notePut(op *write) {
 	}
 }
 
-// place returns the put in whose slot the log has the message.
-func (m *message) place() *write {
+// loggedPut returns the put in whose slot the log has the message.
+func (m *message) loggedPut() *write {
 	return m.puts[max(slices.IndexFunc(m.puts, func(put *write) bool { return put.entry.Message }), 0)]
 }
 
 func (w *window) noteRemoval(op *write) {
 	if x, redacts := op.Body.(session.Redact); redacts && w.byID[x.Message] != nil {
-		w.byID[x.Message].takers = append(w.byID[x.Message].takers, op)
+		w.byID[x.Message].removers = append(w.byID[x.Message].removers, op)
 	}
 	x, _ := op.Body.(session.Remove)
 	if x.Partial { // the clearing does not list all that it takes
 		for _, m := range w.messages {
 			if !m.live && m.seenBy(op.Deps) {
-				m.takers = append(m.takers, op)
+				m.removers = append(m.removers, op)
 			}
 		}
 	}
 	for i, id := range x.Messages {
 		switch m := w.byID[id]; {
-		case m == nil || m.live && !m.keptFrom(op):
+		case m == nil || m.live && !m.isProtectedFrom(op):
 		case !x.Settles:
-			m.takers, m.drop = append(m.takers, op), m.drop || m.live // an editor's put holds only against settling
+			m.removers, m.drop = append(m.removers, op), m.drop || m.live // an editor's put holds only against settling
 		case i < len(x.Survivors):
 			m.drop, m.survivor, m.settled = true, x.Survivors[i], op
 		}
 	}
 	for i := 0; i < len(w.messages) && x.Scope != session.OnlyMessages; i++ { // a clearing does not list what was settled
 		m := w.messages[i]
-		if m.live && m.settled != nil && op.Deps.Covers(m.settled.Dot) && m.keptFrom(op) {
-			m.takers = append(m.takers, op)
+		if m.live && m.settled != nil && op.Deps.Covers(m.settled.Dot) && m.isProtectedFrom(op) {
+			m.removers = append(m.removers, op)
 		}
 	}
 }
@@ -278,7 +278,7 @@ func (w *window) noteTurn(closer *message) {
 		return
 	}
 	t := turnOf(closer.write)
-	t.closer = closer
+	t.closing = closer
 	for _, id := range slices.Concat(t.Input, t.Output, []string{closer.id}) {
 		if m := w.byID[id]; m != nil && m.turn == nil {
 			m.turn = t
@@ -297,8 +297,8 @@ func turnOf(op *write) *turn {
 	return &t
 }
 
-// read sets what a message says. References to large values count by the hashes of these values.
-func (m *message) read() {
+// readContent sets what a message says. References to large values count by the hashes of these values.
+func (m *message) readContent() {
 	put := m.put()
 	m.role = modelapi.RoleFor(put.Role)
 	if strings.HasPrefix(m.id, "rs_cw") {
