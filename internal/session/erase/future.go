@@ -8,13 +8,14 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// A date can spare a label from a request that its author did not know of. A date in the future proves nothing. But whether a
-// date is in the future depends on who looks, and when. So the first core node that sees such a date records its verdict: it
-// repeats the request, with the write in [session.LabelErasure.Held]. From then on the ops decide, alike at every node.
+// A request to erase by label spares a write of that label that is dated later, even if the write's author did not know
+// of the request. A date in the future proves nothing. But whether a date is in the future depends on who looks, and
+// when. So the first core node that sees such a date records its verdict: it repeats the request, with the write in
+// [session.LabelErasure.Held]. From then on the ops decide, alike at every node.
 
-// coverFuture repeats a request that spares the label of a session only because of a date in this node's future. The repeat leaves
-// a note, by which the session is erased as usual.
-func (e *erasing) coverFuture(note session.DueNote) error {
+// repeatForFutureDates repeats a request that spares the label of a session only because of a date in this node's
+// future. The repeat leaves a note, by which the session is erased as usual.
+func (e *erasing) repeatForFutureDates(note session.DueNote) error {
 	if !e.env.Trusted || note.Kind == session.DueAsked {
 		return nil
 	}

@@ -36,7 +36,7 @@ func Label(tx session.Tx, env build.Env, cmd *session.Command, m *session.Head, 
 		return session.Written{}, err
 	}
 	x = op.Body.(session.LabelErasure)
-	if op.Key == "" { // only a request with a key can be repeated; see [erasing.coverFuture]
+	if op.Key == "" { // only a request with a key can be repeated; see [erasing.repeatForFutureDates]
 		op.Key = fmt.Sprintf("erasure~%x", x.ID)
 	}
 	if err := coverHeld(&x, tx, cmd.Space); err != nil {

@@ -8,9 +8,9 @@ import (
 
 // An asker who has come back keeps her new turns. So she must keep her names too, or her next erasure would not find the session.
 
-// namesAgain returns the writes that name an asker who has come back. The requests that have spared her turns spare these
+// rewriteAskerNames returns the writes that name an asker who has come back. The requests that have spared her turns spare these
 // writes too. since dates the first of those turns; see [session.LabelledAt].
-func (p *pass) namesAgain(tag string, since uint64) (bodies []session.Body, _ error) {
+func (p *pass) rewriteAskerNames(tag string, since uint64) (bodies []session.Body, _ error) {
 	names := p.src.Head.NamesOf(tag)
 	knew := session.KnownErasures{Listed: true, Inherited: since}
 	for i := range p.requests {

@@ -119,7 +119,7 @@ func (e *erasing) takeTurns(q *session.ErasureRequest, requests []session.Erasur
 		bodies = append(bodies, session.Relabel{Remove: keys})
 	}
 	for _, tag := range session.SortedKeys(p.back) {
-		names, err := p.namesAgain(tag, p.back[tag])
+		names, err := p.rewriteAskerNames(tag, p.back[tag])
 		if err != nil {
 			return err
 		}
@@ -171,7 +171,7 @@ func (e *erasing) takeLateTurns(note session.DueNote) error {
 		if !ended || len(m.NamesOf(tag)) > 0 {
 			continue
 		}
-		names, err := p.namesAgain(tag, since)
+		names, err := p.rewriteAskerNames(tag, since)
 		if err != nil {
 			return err
 		}
