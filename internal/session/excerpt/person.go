@@ -11,8 +11,9 @@ import (
 	"github.com/causeway-sync/causeway/internal/session/transfer"
 )
 
-// ForLabel takes out of a part of a session's copy what does not belong to the person whom a label names. It returns
-// [session.ErrNoSession] if the session does not have the label. A kept message may name a parent that is left out; see [Range.Cut].
+// ForLabel reduces one part of a session's copy to what belongs to the person whom a label names. It returns
+// [session.ErrNoSession] if the session does not have the label. A kept message may name a parent that is left out; see
+// [Range.Cut].
 func ForLabel(r session.Reader, space, id, label string, part *session.Copy) error {
 	hash := session.LabelHash(label)
 	m, err := session.ShownHead(r, space, id)
@@ -64,7 +65,7 @@ func ForLabel(r session.Reader, space, id, label string, part *session.Copy) err
 	return nil
 }
 
-// Within leaves in a view of a session the messages that a copy has, and those that the view has made from them.
+// Within reduces a view of a session to the messages that a copy has, and to those that the view has made from them.
 func Within(c *session.Copy, view []session.Message) []session.Message {
 	kept := make(map[string]bool, len(c.Messages))
 	for i := range c.Messages {
@@ -89,8 +90,8 @@ func withNames(labels map[string]string, names []string) map[string]string {
 	return labels
 }
 
-// keepMessages leaves in a copy the messages with these ids, and the changes that belong to those messages. With rest it
-// also leaves the changes that belong to no message.
+// keepMessages reduces a copy to the messages with these ids, and the changes that belong to those messages. With rest
+// it also keeps the changes that belong to no message.
 func keepMessages(c *session.Copy, ids map[string]bool, rest bool) {
 	c.Messages = slices.DeleteFunc(c.Messages, func(m session.CopiedMessage) bool { return !ids[m.Message.ID] })
 	callers := map[string]string{} // by the op of a claim

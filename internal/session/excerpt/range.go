@@ -17,8 +17,8 @@ func (r Range) Has(at time.Time) bool {
 	return !at.Before(r.From) && (r.Until.IsZero() || !at.After(r.Until))
 }
 
-// Cut leaves in the whole copy of a session the messages of the range, and reports whether the export has the session. That
-// takes a message, unless the range is open. shared says that [ForLabel] has taken messages out already.
+// Cut reduces the whole copy of a session to the messages in the range. It reports whether the export has the session,
+// which it does if a message is left or the range is open. shared says that [ForLabel] has taken messages out already.
 //
 // So that the rest can be imported, a message whose parent is left out gets the message before it as its parent.
 func (r Range) Cut(whole *session.Copy, shared bool) bool {

@@ -14,7 +14,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session/approvals"
 )
 
-// The names of the two encodings.
+// The names of the two encodings of rows.
 const (
 	CSV       = "csv"
 	JSONLines = "rows"
@@ -54,19 +54,19 @@ func EncodeRows(format string, list []Row) ([]byte, error) {
 
 func (r *Row) cells() []string {
 	return []string{
-		asText(r.Space), asText(r.Session), asText(r.Person), r.Time.Format(timeLayout), asText(r.Role), asText(r.Text),
-		asText(r.Model), asText(r.Site), strconv.FormatBool(r.Human), asText(r.Author), asText(r.Message), asText(describe(r.Approvals)),
+		escapeCell(r.Space), escapeCell(r.Session), escapeCell(r.Person), r.Time.Format(rowTimeLayout), escapeCell(r.Role), escapeCell(r.Text),
+		escapeCell(r.Model), escapeCell(r.Site), strconv.FormatBool(r.Human), escapeCell(r.Author), escapeCell(r.Message), escapeCell(describeApprovals(r.Approvals)),
 	}
 }
 
-const timeLayout = "2006-01-02T15:04:05.000Z07:00"
+const rowTimeLayout = "2006-01-02T15:04:05.000Z07:00"
 
-// describe returns a line for each step of some approvals.
-func describe(list []approvals.Approval) string {
+// describeApprovals returns a line for each step of some approvals.
+func describeApprovals(list []approvals.Approval) string {
 	var lines []string
 	add := func(at time.Time, words ...string) {
 		if !at.IsZero() {
-			words = slices.Insert(words, 1, at.UTC().Format(timeLayout))
+			words = slices.Insert(words, 1, at.UTC().Format(rowTimeLayout))
 		}
 		lines = append(lines, strings.Join(slices.DeleteFunc(words, func(word string) bool { return word == "" }), " "))
 	}
@@ -84,15 +84,15 @@ func describe(list []approvals.Approval) string {
 	return strings.Join(lines, "\n")
 }
 
-// converted matches the cells that a spreadsheet may take for a formula, a number, a date or a truth value: all that begin
+// convertibleCell matches the cells that a spreadsheet may take for a formula, a number, a date or a truth value: all that begin
 // with neither a letter nor a bracket, and a few words.
-var converted = regexp.MustCompile(`(?i)^[^\pL\[{]|^(true|false)\s*$|^(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*[\s.,/-]*\d[\d\s.,/:-]*$`)
+var convertibleCell = regexp.MustCompile(`(?i)^[^\pL\[{]|^(true|false)\s*$|^(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*[\s.,/-]*\d[\d\s.,/:-]*$`)
 
-// asText puts an apostrophe before a cell that a spreadsheet may convert. A cell that begins with an apostrophe gets one
+// escapeCell puts an apostrophe before a cell that a spreadsheet may convert. A cell that begins with an apostrophe gets one
 // too, so a program gets each text back by removing one.
-func asText(cell string) string {
+func escapeCell(cell string) string {
 	cell = strings.ToValidUTF8(cell, "\ufffd")
-	if converted.MatchString(cell) {
+	if convertibleCell.MatchString(cell) {
 		return "'" + cell
 	}
 	return cell

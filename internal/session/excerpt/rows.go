@@ -37,7 +37,7 @@ func RowsOf(space string, whole *session.Copy, dates Range) []Row {
 	for i := range whole.Messages {
 		messages[i] = whole.Messages[i].Message
 	}
-	answers, people := said.Answers(messages), peopleOf(whole.Session.Labels)
+	answers, people := said.Answers(messages), newPersonFinder(whole.Session.Labels)
 	asked := map[string][]approvals.Approval{} // by message
 	for i := range messages {
 		asked[messages[i].ID] = nil
@@ -113,16 +113,16 @@ func textAt(value json.RawMessage, path ...string) (text string) {
 	return ""
 }
 
-// people finds the person of each message of a session.
-type people struct {
+// personFinder finds the person of each message of a session.
+type personFinder struct {
 	first  string            // the label "user"
 	shared bool              // several people have asked
 	askers map[string]string // names by tag
-	others bool              // the turn of another asker lies behind
+	others bool              // another person has asked in an earlier message
 }
 
-func peopleOf(labels map[string]string) *people {
-	p := &people{first: labels[session.UserLabel], shared: session.IsShared(labels), askers: map[string]string{}}
+func newPersonFinder(labels map[string]string) *personFinder {
+	p := &personFinder{first: labels[session.UserLabel], shared: session.IsShared(labels), askers: map[string]string{}}
 	for _, name := range append(session.NamesIn(labels), session.AskersIn(labels)...) {
 		p.askers[session.AskerTag(name)] = name
 	}
@@ -131,7 +131,7 @@ func peopleOf(labels map[string]string) *people {
 
 // next returns the person of the next message. As for an erasure, a message without an asker belongs to the first asker
 // until somebody else has asked, and then to nobody.
-func (p *people) next(m *session.Message) string {
+func (p *personFinder) next(m *session.Message) string {
 	if !p.shared {
 		return p.first
 	}
