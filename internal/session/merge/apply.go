@@ -189,7 +189,7 @@ type applier struct {
 	redacted  uint64 // slot of the message that op is the first to redact
 	touched   []Cell // see [applier.touch]
 
-	list func() error // keeps the listing; nil if the op does not touch it. See [applier.listLater]
+	list func() error // keeps the listing; nil if the op does not touch it. See [applier.setListingStep]
 }
 
 // write puts a value into a register of the session.
@@ -250,7 +250,7 @@ func (a *applier) apply() error {
 
 // saveHead stores the session's head record, and its entries in the indexes of the space.
 func (a *applier) saveHead() error {
-	if err := a.keepConflicts(); err != nil {
+	if err := a.updateConflictMarks(); err != nil {
 		return err
 	}
 	if err := session.Reindex(a.Tx, a.Op.Space, a.Op.Session, a.Head); err != nil {
@@ -365,7 +365,7 @@ func (a *applier) open(x *session.Open) error {
 	m.Opens = slices.Insert(m.Opens, at, o)
 	if after := m.Order(); after != before {
 		a.unsorted = len(m.Removals.Orders) > 0
-		a.listLater(a.sortAll)
+		a.setListingStep(a.sortAll)
 		if err := reorder(a.Tx, a.Op.Space, a.Op.Session, m); err != nil {
 			return err
 		}

@@ -184,7 +184,7 @@ func (a *applier) arrange(stem *session.Stem, list []*placed) error {
 			return fmt.Errorf("place message %s: %w", p.id, err)
 		}
 	}
-	a.listLater(func() error { return a.sortBehind(stem.Segments) })
+	a.setListingStep(func() error { return a.sortBehind(stem.Segments) })
 	m := a.Head
 	m.Line, m.Messages = lineOf(list, stem.Runs(m.Line)), uint64(unread+len(list))
 	return a.findTail(list)

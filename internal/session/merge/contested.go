@@ -48,7 +48,7 @@ func FindConflicts(tx session.Tx, space, id string) (records int, _ error) {
 		}
 	}
 	records, before := len(a.touched), [2]bool{m.HasContested, m.InConflictIndex}
-	if err := a.keepConflicts(); err != nil || before == [2]bool{m.HasContested, m.InConflictIndex} {
+	if err := a.updateConflictMarks(); err != nil || before == [2]bool{m.HasContested, m.InConflictIndex} {
 		return records, err
 	}
 	return records, session.PutHead(tx, space, id, m)
@@ -71,8 +71,8 @@ func (a *applier) touchAll(kind byte) error {
 	return nil
 }
 
-// keepConflicts updates the marks of the touched records, and the session's entry in the index.
-func (a *applier) keepConflicts() error {
+// updateConflictMarks updates the marks of the touched records, and the session's entry in the index.
+func (a *applier) updateConflictMarks() error {
 	m := a.Head
 	if err := a.markTouched(); err != nil {
 		return fmt.Errorf("mark conflicts: %w", err)
@@ -112,7 +112,7 @@ func (a *applier) markTouched() error {
 			contested, err = a.messageContested(c.Name)
 		}
 		if err == nil || unreadable(err) {
-			err = a.mark(c.Kind, c.Name, contested || err != nil)
+			err = a.setConflictMark(c.Kind, c.Name, contested || err != nil)
 		}
 		if err != nil {
 			return err
@@ -124,7 +124,7 @@ func (a *applier) markTouched() error {
 		return err
 	}
 	for _, path := range session.SortedKeys(contested) {
-		if err := a.mark(session.RecRegister, path, contested[path]); err != nil {
+		if err := a.setConflictMark(session.RecRegister, path, contested[path]); err != nil {
 			return err
 		}
 	}
@@ -137,8 +137,8 @@ func unreadable(err error) bool {
 	return errors.Is(err, session.ErrCorrupt) || errors.Is(err, session.ErrHistoryAway)
 }
 
-// mark sets or deletes one mark, and keeps [session.Head].HasContested.
-func (a *applier) mark(kind byte, name string, contested bool) error {
+// setConflictMark sets or deletes one mark, and keeps [session.Head].HasContested.
+func (a *applier) setConflictMark(kind byte, name string, contested bool) error {
 	if !contested && !a.Head.HasContested {
 		return nil
 	}
@@ -188,7 +188,7 @@ func (a *applier) messageContested(id string) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	return differ(a, puts, func(x, y session.Put) bool {
+	return bodiesDiffer(a, puts, func(x, y session.Put) bool {
 		return x.Role == y.Role && x.Name == y.Name && x.ToolCallID == y.ToolCallID && bytes.Equal(x.Content, y.Content) &&
 			bytes.Equal(x.ToolCalls, y.ToolCalls) && bytes.Equal(x.Metadata, y.Metadata) && bytes.Equal(x.More, y.More)
 	})
@@ -206,11 +206,12 @@ func (a *applier) toolContested(key string) (bool, error) {
 			standing = append(standing, c.Dot)
 		}
 	}
-	return differ(a, standing, func(x, y session.Claim) bool { return x.By == y.By })
+	return bodiesDiffer(a, standing, func(x, y session.Claim) bool { return x.By == y.By })
 }
 
-// differ reports whether some ops of the session have bodies that are not the same. An op that has lost its content may differ.
-func differ[T session.Body](a *applier, dots []vclock.Dot, same func(x, y T) bool) (bool, error) {
+// bodiesDiffer reports whether some ops of the session have bodies that are not the same. An op that has lost its
+// content may differ.
+func bodiesDiffer[T session.Body](a *applier, dots []vclock.Dot, same func(x, y T) bool) (bool, error) {
 	if len(dots) < 2 {
 		return false, nil
 	}

@@ -42,7 +42,7 @@ func (a *applier) cutOut(x *session.Remove, note *session.Scrub) (done bool, _ e
 		return false, err
 	}
 	old := m.Line
-	a.listLater(func() error { return a.listSurvivors(old) })
+	a.setListingStep(func() error { return a.listSurvivors(old) })
 	err := a.splitRuns(list)
 	for i := 0; i < len(m.Line.Runs) && err == nil; i++ {
 		if run := &m.Line.Runs[i]; gone[run.Parent] != nil {

@@ -11,7 +11,8 @@ import (
 // A cut-off edge may write to a session that the core has forgotten, and then redact or clear what it wrote. All of these
 // ops come late, and none is merged. So the purge carries out the redactions and removals among them.
 
-// applyLateRemovals blanks or deletes about limit late ops whose content a late redaction or removal has taken away.
+// applyLateRemovals blanks or deletes the late ops that a late redaction or removal covers. It stops after about limit
+// ops.
 func applyLateRemovals(tx session.Tx, space, sessionID string, limit int) (done int, _ error) {
 	ops, err := session.LateOps(tx, space, sessionID)
 	if err != nil {

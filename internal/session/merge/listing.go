@@ -34,8 +34,9 @@ func Relist(tx session.Tx, space, id string) (messages int, _ error) {
 	return int(m.Messages), session.PutHead(tx, space, id, m)
 }
 
-// listLater sets what keeps the listing, once the op has its entry in the log. Of two such steps, only a new sort does the work of both.
-func (a *applier) listLater(step func() error) {
+// setListingStep sets the step that updates the listing once the op has its entry in the log. If a step is set already, a
+// sort of all messages replaces both.
+func (a *applier) setListingStep(step func() error) {
 	if a.list != nil {
 		step = a.sortAll
 	}
@@ -52,7 +53,7 @@ func (a *applier) noteSaw(x session.Saw) error {
 	}
 	if !x.Of.IsZero() {
 		s.Of, s.From = x.Of, 1
-		a.listLater(a.sortAll)
+		a.setListingStep(a.sortAll)
 	}
 	a.Head.Listing.HasSaw = true
 	return s.Put(a.Tx, a.Op.Space, a.Op.Session)
@@ -89,37 +90,37 @@ func (a *applier) listNew(parent, tail uint64) error {
 	}
 	listed := conflict.SplitSegments(line.Listed(), []uint64{parent + 1, a.slot})
 	if heard.isNew {
-		return a.sortBehind(before(upTo(listed, parent), cmp.Or(heard.awaitedFrom, a.slot)))
+		return a.sortBehind(listingBefore(listingThrough(listed, parent), cmp.Or(heard.awaitedFrom, a.slot)))
 	}
 	behind, err := r.lastSeen(line, listed, &msg, parent)
 	if err != nil {
 		return err
 	}
 	if heard.awaitedFrom != 0 {
-		follows, err := a.takesPlaceOf(parent, tail)
+		follows, err := a.directlyFollows(parent, tail)
 		if err != nil {
 			return err
 		}
 		if !follows || behind != parent || !heard.likeParent {
-			return a.sortBehind(before(upTo(listed, behind), heard.awaitedFrom))
+			return a.sortBehind(listingBefore(listingThrough(listed, behind), heard.awaitedFrom))
 		}
 		return a.moveWaits(line, parent)
 	}
-	if behind != parent && hasLater(line, upTo(listed, behind), a.slot) {
+	if behind != parent && hasLater(line, listingThrough(listed, behind), a.slot) {
 		m.Line.Waits = append(m.Line.Waits, conflict.Wait{Slot: a.slot, Behind: behind})
 		m.Listing.Moved = a.slot
 	}
 	return nil
 }
 
-// heard is what the [session.Saw] ops of a session say about a new message.
-type heard struct {
+// hearsayEffect is what the [session.Saw] ops of a session say about a new message.
+type hearsayEffect struct {
 	isNew       bool   // one holds for the message, and not for its parent
 	awaitedFrom uint64 // messages from this slot on may have to stand behind it; 0: none
 	likeParent  bool   // the same ones announce the message and its parent, which has one put
 }
 
-func (r *causeReader) hearsayOn(msg *conflict.Causes, parent uint64) (h heard, _ error) {
+func (r *causeReader) hearsayOn(msg *conflict.Causes, parent uint64) (h hearsayEffect, _ error) {
 	saws, err := r.source().Saws()
 	if err != nil || len(saws) == 0 {
 		return h, err
@@ -142,9 +143,9 @@ func (r *causeReader) hearsayOn(msg *conflict.Causes, parent uint64) (h heard, _
 	return h, nil
 }
 
-// takesPlaceOf reports whether no put has come between the message at parent and that of the op. Then no other author had
+// directlyFollows reports whether no put has come between the message at parent and that of the op. Then no other author had
 // seen the parent, except by hearsay.
-func (a *applier) takesPlaceOf(parent, tail uint64) (bool, error) {
+func (a *applier) directlyFollows(parent, tail uint64) (bool, error) {
 	if parent != tail || parent == 0 {
 		return false, nil
 	}
@@ -175,14 +176,15 @@ func (a *applier) moveWaits(line conflict.Timeline, parent uint64) error {
 	return nil
 }
 
-// lastSeen returns the slot of the last listed message that the node which wrote the op's message had seen, or parent if
-// none is listed behind that. In listed, parent ends a segment and the op's message is one.
+// lastSeen returns the slot of the last listed message that the op's node had seen. It returns parent if no such
+// message is listed behind the parent. In listed, the parent must end a segment, and the op's message must be a segment
+// of its own.
 func (r *causeReader) lastSeen(line conflict.Timeline, listed []conflict.Segment, msg *conflict.Causes, parent uint64) (uint64, error) {
 	byOthers, err := r.seenByOtherPuts(msg.Seen)
 	if err != nil {
 		return 0, err
 	}
-	for _, seg := range slices.Backward(listed[len(upTo(listed, parent)):]) {
+	for _, seg := range slices.Backward(listed[len(listingThrough(listed, parent)):]) {
 		if seg.From == r.slot {
 			continue
 		}
@@ -222,8 +224,8 @@ func (a *applier) sawNoneOf(line conflict.Timeline, seg conflict.Segment, msg *c
 	return true, nil
 }
 
-// listAgain returns the step that keeps the listing when the op puts the message at a slot again, under parent. It is called
-// before the message moves. shown says that the op's put is shown from now on.
+// listAgain returns the step that updates the listing when the op puts the message at a slot again, under parent. It is
+// called before the message moves. shown says that the op's put is shown from now on.
 func (a *applier) listAgain(slot, parent uint64, shown bool) (func() error, error) {
 	if a.Head.Listing.Cyclic {
 		return a.sortAll, nil
@@ -231,20 +233,20 @@ func (a *applier) listAgain(slot, parent uint64, shown bool) (func() error, erro
 	line, err := a.Head.WholeLine(a.Tx, a.Op.Space, a.Op.Session)
 	line.Runs = slices.Clone(line.Runs)
 	return func() error {
-		from, err := a.awaitingAgain(slot, shown)
+		from, err := a.firstMovedByRepeat(slot, shown)
 		if err != nil || from == 0 {
 			return err
 		}
 		settled := line.Listed()
 		if shown {
-			settled = upTo(conflict.SplitSegments(settled, []uint64{parent + 1}), parent)
+			settled = listingThrough(conflict.SplitSegments(settled, []uint64{parent + 1}), parent)
 		}
-		return a.sortBehind(before(settled, from))
+		return a.sortBehind(listingBefore(settled, from))
 	}, err
 }
 
-// awaitingAgain returns the first slot whose message may move because the one at slot was put again, or 0 if none does.
-func (a *applier) awaitingAgain(slot uint64, shown bool) (from uint64, _ error) {
+// firstMovedByRepeat returns the first slot whose message may move because the one at slot was put again, or 0 if none does.
+func (a *applier) firstMovedByRepeat(slot uint64, shown bool) (from uint64, _ error) {
 	if shown {
 		from = slot
 	}
@@ -297,10 +299,10 @@ func (a *applier) listRows(tail, firstRow uint64, roots bool) error {
 	if err != nil || from > tail && line.Last() == m.Slots && !roots {
 		return err
 	}
-	return a.sortBehind(before(line.Listed(), from))
+	return a.sortBehind(listingBefore(line.Listed(), from))
 }
 
-// listSurvivors keeps the listing after messages were cut out of the timeline that was old.
+// listSurvivors updates the listing after messages were cut out of the timeline. old is the timeline before the cut.
 func (a *applier) listSurvivors(old conflict.Timeline) error {
 	was := conflict.PositionsIn(old.Segments())
 	inOldOrder := slices.IsSortedFunc(a.Head.Line.Segments(), func(x, y conflict.Segment) int { return was.Compare(x.From, y.From) })
@@ -310,7 +312,8 @@ func (a *applier) listSurvivors(old conflict.Timeline) error {
 	return a.sortAll()
 }
 
-// sortBehind sorts the messages again that are not in settled, which is a beginning of the listing that stays as it is.
+// sortBehind sorts all messages again that are not in settled. settled is a beginning of the listing, and stays as it
+// is.
 func (a *applier) sortBehind(settled []conflict.Segment) error {
 	m := a.Head
 	if err := m.LoadLine(a.Tx, a.Op.Space, a.Op.Session); err != nil {
@@ -337,7 +340,7 @@ func (a *applier) sortBehind(settled []conflict.Segment) error {
 func (a *applier) addWaits(tree, settled []conflict.Segment) error {
 	m, inTree := a.Head, conflict.PositionsIn(tree)
 	settled = conflict.SplitSegments(settled, startsOf(tree))
-	rest, err := a.unsettled(tree, settled)
+	rest, err := a.readUnsorted(tree, settled)
 	if err != nil {
 		return err
 	}
@@ -381,8 +384,8 @@ type unsorted struct {
 	parents []uint64 // slots; 0 at the root, and below a settled part of the same run
 }
 
-// unsettled reads the messages of the tree that are not in settled. No segment of settled spans two runs.
-func (a *applier) unsettled(tree, settled []conflict.Segment) (rest unsorted, _ error) {
+// readUnsorted reads the messages of the tree that are not in settled. No segment of settled spans two runs.
+func (a *applier) readUnsorted(tree, settled []conflict.Segment) (rest unsorted, _ error) {
 	line, r := a.Head.Line, a.causeReader()
 	settledTo := map[uint64]uint64{} // by the first slot of a run
 	inTree := conflict.PositionsIn(tree)
@@ -439,8 +442,8 @@ func startsOf(segments []conflict.Segment) []uint64 {
 	return starts
 }
 
-// upTo returns the listing as far as the message at a slot. Slot 0 gives nothing.
-func upTo(listed []conflict.Segment, slot uint64) []conflict.Segment {
+// listingThrough returns the listing as far as the message at a slot. Slot 0 gives nothing.
+func listingThrough(listed []conflict.Segment, slot uint64) []conflict.Segment {
 	i := slices.IndexFunc(listed, func(s conflict.Segment) bool { return s.Has(slot) })
 	part := slices.Clone(listed[:i+1])
 	if i >= 0 {
@@ -449,14 +452,14 @@ func upTo(listed []conflict.Segment, slot uint64) []conflict.Segment {
 	return part
 }
 
-// before returns the longest beginning of the listing that has only slots below the given one.
-func before(listed []conflict.Segment, slot uint64) []conflict.Segment {
+// listingBefore returns the longest beginning of the listing that has only slots below the given one.
+func listingBefore(listed []conflict.Segment, slot uint64) []conflict.Segment {
 	i := slices.IndexFunc(listed, func(s conflict.Segment) bool { return s.To >= slot })
 	switch {
 	case i < 0:
 		return listed
 	case listed[i].From < slot:
-		return upTo(listed, slot-1)
+		return listingThrough(listed, slot-1)
 	}
 	return listed[:i]
 }

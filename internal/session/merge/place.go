@@ -55,7 +55,7 @@ func (a *applier) put(x *session.Put) error {
 	}
 	if m.Order() == session.Turns && (len(m.Line.Runs) > 1 || m.Listing.HasSaw && m.PutAgain) {
 		tail := m.Tail.Slot
-		a.listLater(func() error { return a.listNew(parent, tail) })
+		a.setListingStep(func() error { return a.listNew(parent, tail) })
 	}
 	m.Messages++
 	m.Tail = session.Tail{Slot: a.slot, ID: id}
@@ -101,7 +101,7 @@ func (a *applier) putAgain(id string, at session.Location, parent uint64, root b
 		if err != nil {
 			return err
 		}
-		a.listLater(step)
+		a.setListingStep(step)
 	}
 	if !shown {
 		at.Puts = append(at.Puts, a.Op.Dot)
