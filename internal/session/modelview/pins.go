@@ -93,7 +93,7 @@ func (v *modelView) addPin(place views.Spot) error {
 }
 
 // addPinFromEdit adds a message that the edge had left at the core before it was pinned. The edit that has pinned it has
-// its content. Without such an edit, addPinFromEdit returns away.
+// its content. Without such an edit, addPinFromEdit returns the error away.
 func (v *modelView) addPinFromEdit(place views.Spot, away error) error {
 	pins, err := session.PinnedMessages(v.Reader, v.Space, v.Session, v.Head)
 	if err != nil {
