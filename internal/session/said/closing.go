@@ -12,5 +12,5 @@ func IsClosing(id string) bool {
 		strings.Trim(random, "abcdefghijklmnopqrstuvwxyz0123456789") == ""
 }
 
-// ClosingPrefixes returns the beginnings of the ids for which [IsClosing] can be true.
-func ClosingPrefixes() []string { return []string{"resp_cw", "run_cw"} }
+// closingPrefixes returns the beginnings of the ids for which [IsClosing] can be true.
+func closingPrefixes() []string { return []string{"resp_cw", "run_cw"} }

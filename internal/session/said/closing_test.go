@@ -2,7 +2,7 @@ package said
 
 import "testing"
 
-func TestIs(t *testing.T) {
+func TestIsClosing(t *testing.T) {
 	t.Parallel()
 	for id, want := range map[string]bool{
 		"resp_cw0123456789abcdef": true, "run_cw0123456789abcdef": true,

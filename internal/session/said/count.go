@@ -9,7 +9,7 @@ import (
 // CountClosing returns the number of a session's closing messages. It reads their ids, and no message. So it misses
 // those in a [session.Stub], which has only hashes of ids.
 func CountClosing(r session.Reader, space, sessionID string) (count int, _ error) {
-	for _, prefix := range ClosingPrefixes() {
+	for _, prefix := range closingPrefixes() {
 		key := session.NamedKey(space, sessionID, session.RecMessage, prefix)
 		for e, err := range r.Scan(key, nil, false) {
 			if err != nil {

@@ -14,11 +14,11 @@ type Doubt struct {
 	Left uint64 `json:"left_ms,omitempty"`
 }
 
-// HasDoubt is false if the metadata of a closing message has no [Doubt]. It does not decode the metadata.
+// HasDoubt reports whether the metadata of a closing message may have a [Doubt]. It does not decode the metadata.
 func HasDoubt(metadata []byte) bool { return bytes.Contains(metadata, []byte(`"doubt":`)) }
 
-// HasUnseen is like [HasDoubt], for [Doubt].Unseen.
+// HasUnseen reports whether the metadata of a closing message may have [Doubt].Unseen.
 func HasUnseen(metadata []byte) bool { return bytes.Contains(metadata, []byte(`"unseen":`)) }
 
-// HasLeft is like [HasDoubt], for [Doubt].Left.
+// HasLeft reports whether the metadata of a closing message may have [Doubt].Left, which says that the client had left.
 func HasLeft(metadata []byte) bool { return bytes.Contains(metadata, []byte(`"left_ms":`)) }

@@ -1,6 +1,9 @@
 // Package said decides what a message said. The command line, search results, MCP, previews, the console and the export
 // in OpenAI's format show what [Of] returns, so none of them knows the formats in which messages are stored.
 //
+// The package also reads closing messages. Those are the empty messages in which the OpenAI endpoint stores the record
+// of a response; see [IsClosing] and [ResponseRecord].
+//
 // The package is pure.
 package said
 
