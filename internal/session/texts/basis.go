@@ -71,8 +71,8 @@ func (o *openedText) hasBasis(x *session.TextEdit, seen vclock.Vector, parents t
 	return have.basis() == x.Basis, nil
 }
 
-// deletionAt returns the edits that empty the text of a version.
-func (o *openedText) deletionAt(version text.Version) ([]text.Edit, error) {
+// editsToEmpty returns the edits that empty the text of a version.
+func (o *openedText) editsToEmpty(version text.Version) ([]text.Edit, error) {
 	limit := o.Doc.ReplayLimit
 	o.Doc.ReplayLimit = math.MaxInt // a later call could not continue this replay
 	whole, err := o.Doc.TextAt(version)

@@ -174,7 +174,7 @@ func (o *openedText) Take(r session.Reader, op *session.Op) error {
 		return err
 	case same:
 	case x.Clears:
-		if x.Edits, err = o.deletionAt(parents); err != nil {
+		if x.Edits, err = o.editsToEmpty(parents); err != nil {
 			return err
 		}
 	case len(x.Edits) > 0:
