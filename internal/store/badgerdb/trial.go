@@ -16,7 +16,7 @@ import (
 
 var buildTrial = disk.Trial{Modules: "Badger, ristretto and golang.org/x/sys", Run: tryWorkarounds}
 
-// CheckBuild returns [disk.ErrUnfit] if the workarounds do not take effect in this build. See [disk.Trial.Check].
+// CheckBuild returns [disk.ErrUnfitBuild] if the workarounds do not take effect in this build. See [disk.Trial.Check].
 func CheckBuild(ownDir string) error { return buildTrial.Check(ownDir) }
 
 // The only record of the scratch database. Its value is long enough for the value log.
