@@ -108,7 +108,7 @@ func exitCode(ctx context.Context, err error, stderr io.Writer) int {
 			fmt.Fprintln(stderr, "causeway: see", plain(p.Docs))
 		}
 	}
-	if _, ok := errors.AsType[usageError](err); ok || errors.Is(err, disk.ErrUnfit) {
+	if _, ok := errors.AsType[usageError](err); ok || errors.Is(err, disk.ErrUnfitBuild) {
 		return exitUsage
 	}
 	if _, ok := errors.AsType[*config.FieldError](err); ok || errors.Is(err, origins.ErrWrongNode) || errors.Is(err, inventory.ErrOrdered) || errors.Is(err, store.ErrKey) ||

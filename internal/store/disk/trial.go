@@ -16,13 +16,13 @@ import (
 // This file runs the trials that decide whether a build can work with its versions of Badger and nats-server.
 // A trial uses the private parts of such a module on scratch data, before the node uses them on real data.
 
-// ErrUnfit says that a module of this build does not behave as causeway needs. Starting again does not help.
-var ErrUnfit = errors.New("this build cannot store data safely")
+// ErrUnfitBuild says that a module of this build does not behave as causeway needs. Starting again does not help.
+var ErrUnfitBuild = errors.New("this build cannot store data safely")
 
-// scratchBytes is the most disk space that a trial takes.
-const scratchBytes = 16 << 20
+// trialScratchBytes is the most disk space that a trial takes.
+const trialScratchBytes = 16 << 20
 
-// A Trial keeps its verdict, so a process pays for it once.
+// Trial tries out modules of this build on scratch data. It keeps its verdict, so a process runs each trial once.
 type Trial struct {
 	// Modules names what is tried, for the error.
 	Modules string
@@ -34,7 +34,7 @@ type Trial struct {
 	verdict error
 }
 
-// Check returns nil or [ErrUnfit]. Any other error says that the machine kept the trial from running, and the next call
+// Check returns nil or [ErrUnfitBuild]. Any other error says that the machine kept the trial from running, and the next call
 // tries again. The scratch directory is in memory if possible, where syncs cost nothing. The last resort is the node's
 // own directory, because a container may have no other writable one.
 func (t *Trial) Check(ownDir string) error { return t.checkIn("/dev/shm", os.TempDir(), ownDir) }
@@ -63,17 +63,17 @@ func (t *Trial) checkIn(places ...string) error {
 	}
 	// The failure is not wrapped: callers must not take damage in scratch data for damage in the node's data.
 	t.decided, t.verdict = true, fmt.Errorf(
-		"%w: the trial of %s failed: %v; upgrade causeway, or build with the versions in causeway's go.mod", ErrUnfit, t.Modules, failure)
+		"%w: the trial of %s failed: %v; upgrade causeway, or build with the versions in causeway's go.mod", ErrUnfitBuild, t.Modules, failure)
 	return t.verdict
 }
 
 // runIn runs the trial below a directory. conclusive is false if the machine has caused the error.
 func (t *Trial) runIn(place string) (conclusive bool, err error) {
-	if free, err := FreeBytes(place); err == nil && free < scratchBytes {
+	if free, err := FreeBytes(place); err == nil && free < trialScratchBytes {
 		return false, fmt.Errorf("%s: %w", place, syscall.ENOSPC)
 	}
-	removeStale(place, time.Now())
-	dir, err := os.MkdirTemp(place, scratchPrefix)
+	removeStaleTrialDirs(place, time.Now())
+	dir, err := os.MkdirTemp(place, trialDirPrefix)
 	if err != nil {
 		return false, err
 	}
@@ -91,20 +91,20 @@ func (t *Trial) runIn(place string) (conclusive bool, err error) {
 	return !refused && !errors.Is(err, context.DeadlineExceeded), err
 }
 
-const scratchPrefix = "causeway-trial-"
+const trialDirPrefix = "causeway-trial-"
 
-// staleAfter is the age at which a scratch directory cannot belong to a running trial.
-const staleAfter = time.Hour
+// trialStaleAfter is the age at which a scratch directory cannot belong to a running trial.
+const trialStaleAfter = time.Hour
 
-// removeStale removes the scratch directories of processes that were killed during a trial. A failure does not matter to this
-// trial, and is usual: the directories of other users cannot be removed.
-func removeStale(place string, now time.Time) {
+// removeStaleTrialDirs removes the scratch directories of processes that were killed during a trial. A failure does not
+// matter to this trial, and is usual: the directories of other users cannot be removed.
+func removeStaleTrialDirs(place string, now time.Time) {
 	entries, _ := os.ReadDir(place)
 	for _, e := range entries {
-		if !strings.HasPrefix(e.Name(), scratchPrefix) {
+		if !strings.HasPrefix(e.Name(), trialDirPrefix) {
 			continue
 		}
-		if info, err := e.Info(); err == nil && now.Sub(info.ModTime()) > staleAfter {
+		if info, err := e.Info(); err == nil && now.Sub(info.ModTime()) > trialStaleAfter {
 			_ = os.RemoveAll(filepath.Join(place, e.Name()))
 		}
 	}

@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-func TestVerdicts(t *testing.T) {
+func TestTrialVerdicts(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		run  func() error
@@ -18,8 +18,8 @@ func TestVerdicts(t *testing.T) {
 		runs int // in two checks
 	}{
 		"passes":       {func() error { return nil }, nil, 1},
-		"fails":        {func() error { return errors.New("another format") }, ErrUnfit, 1},
-		"panics":       {func() error { panic("no such field") }, ErrUnfit, 1},
+		"fails":        {func() error { return errors.New("another format") }, ErrUnfitBuild, 1},
+		"panics":       {func() error { panic("no such field") }, ErrUnfitBuild, 1},
 		"full disk":    {func() error { return syscall.ENOSPC }, syscall.ENOSPC, 2},
 		"slow machine": {func() error { return context.DeadlineExceeded }, context.DeadlineExceeded, 2},
 	} {
@@ -30,7 +30,7 @@ func TestVerdicts(t *testing.T) {
 		}}
 		for range 2 {
 			err := trial.checkIn(filepath.Join(place, "absent"), place)
-			if !errors.Is(err, c.want) || errors.Is(err, ErrUnfit) != (c.want == ErrUnfit) {
+			if !errors.Is(err, c.want) || errors.Is(err, ErrUnfitBuild) != (c.want == ErrUnfitBuild) {
 				t.Errorf("%s: got %v, want %v", name, err, c.want)
 			}
 		}
@@ -42,8 +42,8 @@ func TestVerdicts(t *testing.T) {
 
 func TestScratchOfAKilledTrialIsRemoved(t *testing.T) {
 	t.Parallel()
-	place, old := t.TempDir(), time.Now().Add(-2*staleAfter)
-	for name, made := range map[string]time.Time{scratchPrefix + "killed": old, scratchPrefix + "running": time.Now(), "other": old} {
+	place, old := t.TempDir(), time.Now().Add(-2*trialStaleAfter)
+	for name, made := range map[string]time.Time{trialDirPrefix + "killed": old, trialDirPrefix + "running": time.Now(), "other": old} {
 		dir := filepath.Join(place, name)
 		if err := errors.Join(os.Mkdir(dir, 0o700), os.Chtimes(dir, made, made)); err != nil {
 			t.Fatal(err)
@@ -52,7 +52,7 @@ func TestScratchOfAKilledTrialIsRemoved(t *testing.T) {
 	if err := (&Trial{Run: func(string) error { return nil }}).checkIn(place); err != nil {
 		t.Fatal(err)
 	}
-	if left, err := os.ReadDir(place); err != nil || len(left) != 2 || left[0].Name() != scratchPrefix+"running" {
+	if left, err := os.ReadDir(place); err != nil || len(left) != 2 || left[0].Name() != trialDirPrefix+"running" {
 		t.Errorf("left: %v, %v", left, err)
 	}
 }
