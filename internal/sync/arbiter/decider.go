@@ -15,8 +15,8 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// awaitDecider calls proceed if no other node can have decided a claim without the core, or can still do so. Otherwise it
-// calls then, with the edge that the asker has to wait for.
+// awaitDecider calls proceed if the core may decide a claim: no other node can have decided the claim alone, and none
+// still can. Otherwise it calls then, with an answer that names the edge that the asker has to wait for.
 func (a Arbiter) awaitDecider(ask protocol.ClaimAsk, then func(*protocol.ClaimTold, error), proceed func()) {
 	if ask.Author != "" && !a.Host.Barred(ask.Author, ask.Space) {
 		a.awaitConsent(ask.Author, ask, then, proceed)
@@ -88,7 +88,7 @@ func claimHash(ask protocol.ClaimAsk) string {
 // settleSpace answers an edge's question about a space.
 func (a Arbiter) settleSpace(ask protocol.ClaimAsk, then func(*protocol.ClaimTold, error)) {
 	var told *protocol.ClaimTold
-	a.changeSpace(ask.Space, slotTries, func(s *Space) { told = s.settle(ask, a.Host.Wall()) }, func(_ Space, err error) {
+	a.changeSpace(ask.Space, slotTries, func(s *Space) { told = s.answerEdge(ask, a.Host.Wall()) }, func(_ Space, err error) {
 		if err != nil {
 			then(nil, err)
 			return

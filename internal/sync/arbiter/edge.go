@@ -87,14 +87,15 @@ type Edge struct {
 	Node string
 }
 
-// RetryAfter is the pause before the next call of [Edge.Settle], after some calls in a row have not settled a space.
+// RetryAfter is the pause before the next call of [Edge.Settle], after a number of calls in a row have failed to settle
+// a space.
 func RetryAfter(failures int) time.Duration {
 	return min(25*time.Millisecond<<min(failures, 12), time.Minute)
 }
 
 // Settle asks the core who owns a space, and stores the answer. It gives the space up if another edge writes there too,
-// or if this edge no longer keeps it. writes says that the edge is about to write there, and reminded that the core takes
-// it for the owner. Settle reports false if it must be called again soon.
+// or if this edge no longer keeps it. writes says that the edge is about to write there. reminded says that the core
+// takes the edge for the owner. Settle reports false if it must be called again soon.
 func (e Edge) Settle(space string, writes, reminded bool) (settled bool, err error) {
 	var owns bool
 	var heads []vclock.Dot
@@ -140,14 +141,14 @@ func (e Edge) Settle(space string, writes, reminded bool) (settled bool, err err
 	}
 	listed := told.Space == protocol.SpaceYours || told.Space == protocol.SpaceReserved
 	if told.Space == protocol.SpaceContested || listed && !wants {
-		ask.Over = term(told.At)
-		return e.giveUp(ask)
+		ask.Over = ownershipTerm(told.At)
+		return e.giveUpSpace(ask)
 	}
 	return told.Waits == "", nil
 }
 
-// giveUp tells the core that the edge no longer decides in a space, once the core has all that the edge has decided.
-func (e Edge) giveUp(ask protocol.ClaimAsk) (done bool, err error) {
+// giveUpSpace tells the core that the edge no longer decides in a space, once the core has all that the edge has decided.
+func (e Edge) giveUpSpace(ask protocol.ClaimAsk) (done bool, err error) {
 	heads, err := storeread.Value(e.Host.View, func(r session.Reader) ([]vclock.Dot, error) { return e.ownHeads(r, ask.Space) })
 	if err != nil || len(heads) > 0 && !e.Host.AwaitAck(ask.Space, vclock.Of(heads...)) {
 		return false, err
@@ -220,7 +221,7 @@ func pruneConsents(tx session.Tx, from []byte, now uint64) error {
 			}
 			break // a damaged consent stays, and still counts
 		}
-		if len(e.Value) == 8 && !(Seen{At: binary.BigEndian.Uint64(e.Value)}).within(consentAge, now) {
+		if len(e.Value) == 8 && !(NodeEvent{At: binary.BigEndian.Uint64(e.Value)}).within(consentAge, now) {
 			old = append(old, slices.Clone(e.Key))
 		}
 		seen++

@@ -172,7 +172,8 @@ func (s lockSlot) seenBy(q lockQuestion) bool {
 	return q.generation > s.Generation || q.generation == s.Generation && q.version.At(s.Origin) >= s.Seq
 }
 
-// endsEarlyAt reports whether only another node's clock says that a running lock is free: nothing was written after it.
+// endsEarlyAt reports whether another node finds a running lock free only by its own clock. That is so if nothing was
+// written to the key's session after the holder's write.
 func (s lockSlot) endsEarlyAt(q lockQuestion) bool {
 	return q.Node != s.Node && q.generation == s.Generation && q.version.Sum() == s.Sum
 }

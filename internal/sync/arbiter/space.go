@@ -14,7 +14,7 @@ const (
 	SettleEvery = time.Hour
 	// SlotAge is how long the claim stream keeps a slot. By then the claim is taken to have reached all stores.
 	SlotAge = 24 * time.Hour
-	// refreshAfter is the age at which a [Seen] is written again. It keeps most questions from writing to the slot.
+	// refreshAfter is the age at which a [NodeEvent] is written again. It keeps most questions from writing to the slot.
 	refreshAfter = SettleEvery / 2
 )
 
@@ -34,21 +34,21 @@ type Space struct {
 	Owner string `json:"owner,omitempty"` // the edge that may decide without the core; empty if none may
 	Since uint64 `json:"since,omitempty"` // when Owner got the space
 	// Writers are edges that write the space. Two are enough to show each edge that it is not the only one.
-	Writers []Seen `json:"writers,omitempty"`
+	Writers []NodeEvent `json:"writers,omitempty"`
 	// Claimed is the last grant that no owner knew of. Its node is empty if several nodes got such grants.
-	Claimed Seen `json:"claimed,omitzero"`
+	Claimed NodeEvent `json:"claimed,omitzero"`
 	// Former is the edge that gave the space up last, and FormerHeads is its [protocol.ClaimAsk].Heads.
-	Former      Seen   `json:"former,omitzero"`
-	FormerHeads string `json:"former_heads,omitempty"`
+	Former      NodeEvent `json:"former,omitzero"`
+	FormerHeads string    `json:"former_heads,omitempty"`
 }
 
-// Seen says when a node did something.
-type Seen struct {
+// NodeEvent says when a node did something.
+type NodeEvent struct {
 	Node string `json:"node,omitempty"`
 	At   uint64 `json:"at,omitempty"`
 }
 
-func (s Seen) within(age time.Duration, now uint64) bool {
+func (s NodeEvent) within(age time.Duration, now uint64) bool {
 	return s.At != 0 && now < s.At+uint64(age.Milliseconds())
 }
 
@@ -57,22 +57,22 @@ func (s *Space) prune(now uint64, barred func(edge string) bool) {
 	if s.Owner != "" && barred(s.Owner) {
 		s.Owner, s.Since = "", 0
 	}
-	s.Writers = slices.DeleteFunc(s.Writers, func(w Seen) bool { return !w.within(SlotAge, now) || barred(w.Node) })
+	s.Writers = slices.DeleteFunc(s.Writers, func(w NodeEvent) bool { return !w.within(SlotAge, now) || barred(w.Node) })
 	if !s.Claimed.within(SlotAge+refreshAfter, now) {
-		s.Claimed = Seen{}
+		s.Claimed = NodeEvent{}
 	}
 	if !s.Former.within(SlotAge, now) {
-		s.Former, s.FormerHeads = Seen{}, ""
+		s.Former, s.FormerHeads = NodeEvent{}, ""
 	}
 }
 
-// settle changes the record for an edge's question about the space, and returns the answer.
-func (s *Space) settle(ask protocol.ClaimAsk, now uint64) *protocol.ClaimTold {
+// answerEdge changes the record for an edge's question about the space, and returns the answer.
+func (s *Space) answerEdge(ask protocol.ClaimAsk, now uint64) *protocol.ClaimTold {
 	told := &protocol.ClaimTold{Outcome: protocol.ClaimRegional, Space: protocol.SpaceNotYours}
 	if ask.Kind == protocol.AskGiveUp {
-		if s.Owner == ask.Node && ask.Over == term(s.Since) { // a late copy must not end a later ownership
+		if s.Owner == ask.Node && ask.Over == ownershipTerm(s.Since) { // a late copy must not end a later ownership
 			s.Owner, s.Since = "", 0
-			s.Former, s.FormerHeads = Seen{ask.Node, now}, ask.Heads
+			s.Former, s.FormerHeads = NodeEvent{ask.Node, now}, ask.Heads
 		}
 		return told
 	}
@@ -98,24 +98,24 @@ func (s *Space) settle(ask protocol.ClaimAsk, now uint64) *protocol.ClaimTold {
 	return told
 }
 
-// term names one ownership by the time at which it began.
-func term(since uint64) string { return strconv.FormatUint(since, 10) }
+// ownershipTerm names one ownership by the time at which it began.
+func ownershipTerm(since uint64) string { return strconv.FormatUint(since, 10) }
 
 func (s *Space) hasWriterBeside(edge string) bool {
-	return slices.ContainsFunc(s.Writers, func(w Seen) bool { return w.Node != edge })
+	return slices.ContainsFunc(s.Writers, func(w NodeEvent) bool { return w.Node != edge })
 }
 
 func (s *Space) noteWriter(edge string, now uint64) {
-	at := slices.IndexFunc(s.Writers, func(w Seen) bool { return w.Node == edge })
+	at := slices.IndexFunc(s.Writers, func(w NodeEvent) bool { return w.Node == edge })
 	if at < 0 && len(s.Writers) < 2 {
-		s.Writers = append(s.Writers, Seen{edge, now})
+		s.Writers = append(s.Writers, NodeEvent{edge, now})
 		return
 	}
 	if at < 0 {
-		at = slices.IndexFunc(s.Writers, func(w Seen) bool { return !w.within(2*SettleEvery, now) })
+		at = slices.IndexFunc(s.Writers, func(w NodeEvent) bool { return !w.within(2*SettleEvery, now) })
 	}
 	if at >= 0 && !s.Writers[at].within(refreshAfter, now) {
-		s.Writers[at] = Seen{edge, now}
+		s.Writers[at] = NodeEvent{edge, now}
 	}
 }
 
@@ -126,6 +126,6 @@ func (s *Space) noteGrant(node string, now uint64) {
 		node = ""
 	}
 	if s.Claimed.Node != node || !s.Claimed.within(refreshAfter, now) {
-		s.Claimed = Seen{node, now}
+		s.Claimed = NodeEvent{node, now}
 	}
 }
