@@ -12,8 +12,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/session/contexts"
 )
 
-// Awaited is the member of the context, below "redis", that marks a session as a conversation before its first message.
-const Awaited = "conversation"
+// ConversationMark is the member of the context, below "redis", that marks a session as a conversation before its first message.
+const ConversationMark = "conversation"
 
 // MayHaveKeys is false if a context has no Redis keys.
 func MayHaveKeys(context []byte) bool {
@@ -93,8 +93,8 @@ func (c *Check) withoutExpired(context json.RawMessage) (_ json.RawMessage, err 
 	return rawjson.MustMarshal(top), err
 }
 
-// alone reports whether the session has exactly one part.
-func (c *Check) alone() (bool, error) {
+// hasOnePart reports whether the session has exactly one part.
+func (c *Check) hasOnePart() (bool, error) {
 	leaves, err := session.LeavesAt(c.Source.Reader, c.Source.Space, c.Source.Session, c.Source.Head)
 	if err != nil {
 		return false, err
@@ -102,6 +102,6 @@ func (c *Check) alone() (bool, error) {
 	context, _ := contexts.Render(&leaves)
 	parts := membersOf(membersOf(session.MustEncode(context))[session.KeysMember])
 	delete(parts, contexts.TallyNotesPart)
-	delete(parts, Awaited)
+	delete(parts, ConversationMark)
 	return len(parts) == 1, nil
 }

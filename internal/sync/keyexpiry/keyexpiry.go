@@ -22,9 +22,9 @@ const partsPath = "/" + session.KeysMember + "/"
 // valueFields are the fields of a part that have the key's value. The others have its name, its deadline and marks.
 var valueFields = []string{"string", "added", "hash", "sums", "names", "set"}
 
-// Until returns the deadline of a part that has a value, or 0 if the session's deadline applies. stored is the part's field
-// "until", or 0. alone reports whether the session has no other part.
-func Until(src *session.Source, part string, stored int64, alone func() (bool, error)) (int64, error) {
+// PartDeadline returns the deadline of a part that has a value, or 0 if the session's deadline applies. stored is the
+// part's field "until", or 0. alone reports whether the session has no other part.
+func PartDeadline(src *session.Source, part string, stored int64, alone func() (bool, error)) (int64, error) {
 	d, spares := src.Head.SparingDeadline()
 	if !spares && (stored == 0 || src.Head.Lasting == 0) {
 		return stored, nil
@@ -119,7 +119,7 @@ func (c *Check) deadlineOf(part string) (d timesync.Deadline, _ error) {
 	if err != nil {
 		return d, err
 	}
-	if d.At, err = Until(c.Source, part, numberIn(until.Data), c.alone); err != nil || d.At == 0 {
+	if d.At, err = PartDeadline(c.Source, part, numberIn(until.Data), c.hasOnePart); err != nil || d.At == 0 {
 		return d, err
 	}
 	doubt, _, err := fieldOf(c.Source, part, "doubt")
