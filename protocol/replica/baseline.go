@@ -80,8 +80,8 @@ func ListedHead(r session.Reader, f protocol.Feed) (protocol.Head, error) {
 	return protocol.Head{}, nil
 }
 
-// UncoverBehind lists a feed of which the core has confirmed only the ops up to a number, if the store has more.
-func UncoverBehind(tx session.Tx, confirmed protocol.FeedSeq) error {
+// ListIfUnconfirmed puts a covered feed into the index if the store has more of its ops than the core has confirmed.
+func ListIfUnconfirmed(tx session.Tx, confirmed protocol.FeedSeq) error {
 	covered, err := Covered(tx, confirmed.Feed)
 	if err != nil || !covered {
 		return err
@@ -140,9 +140,9 @@ func readIndex(r session.Reader, space string) (entries []indexEntry, err error)
 	return entries, nil
 }
 
-// HeadsBeginning returns how far the feeds of a space are held whose origins begin with a prefix. It lists those with
-// damaged heads apart.
-func HeadsBeginning(r session.Reader, space, originPrefix string) (held []protocol.FeedSeq, damaged []protocol.Feed, err error) {
+// HeadsWithPrefix returns the heads of those feeds of a space whose origins begin with a prefix. It lists the feeds with
+// damaged heads separately.
+func HeadsWithPrefix(r session.Reader, space, originPrefix string) (held []protocol.FeedSeq, damaged []protocol.Feed, err error) {
 	prefix := feedPrefix(space)
 	err = walk(r, append(prefix, originPrefix...), func(key, value []byte) {
 		f := protocol.Feed{Space: space, Origin: vclock.Origin(key[len(prefix):])}

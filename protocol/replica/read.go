@@ -586,7 +586,7 @@ func KeepReleased(tx session.Tx, f protocol.Feed, seq vclock.Seq) error {
 	if err != nil && !errors.Is(err, session.ErrCorrupt) { // else the cursor has no chain
 		return err
 	}
-	if err := UncoverBehind(tx, protocol.FeedSeq{Feed: f, Seq: seq}); err != nil {
+	if err := ListIfUnconfirmed(tx, protocol.FeedSeq{Feed: f, Seq: seq}); err != nil {
 		return err
 	}
 	if err := dropHashes(tx, f, kept.Seq, seq); err != nil {

@@ -102,8 +102,9 @@ func KeepVouchers(tx session.Tx, frames []*protocol.Frame) error {
 	return nil
 }
 
-// WithVoucher returns the frame with which a reader of the space returns the op with the number from, which f has. That
-// is as much of f as one voucher of the signers covers, or the fold that the core had there. The error may be [ErrUnvouched].
+// WithVoucher returns the frame in which an edge that may only read the space sends an op back to the core. from is the
+// number of that op, and f must have the op. The result is as much of f as one voucher of the signers covers, or the
+// fold that the core had there. The error may be [ErrUnvouched].
 func WithVoucher(r session.Reader, f *protocol.Frame, from vclock.Seq, signers []protocol.SignerID) (*protocol.Frame, error) {
 	var near []*protocol.Voucher
 	for v, err := range vouchersFrom(r, f.Feed, from) {
@@ -120,7 +121,7 @@ func WithVoucher(r session.Reader, f *protocol.Frame, from vclock.Seq, signers [
 	}
 	why := ErrUnvouched
 	for _, v := range near {
-		proven, err := proveBy(r, f, from, v)
+		proven, err := frameProvenBy(r, f, from, v)
 		if errors.Is(err, session.ErrHistoryAway) { // another voucher may be nearer
 			why = err
 		} else if proven != nil || err != nil {
@@ -130,8 +131,8 @@ func WithVoucher(r session.Reader, f *protocol.Frame, from vclock.Seq, signers [
 	return nil, fmt.Errorf("op %d of %s of %s: %w", from, f.Origin, f.Space, why)
 }
 
-// proveBy is [WithVoucher] for one voucher. It returns nil if that does not cover the op.
-func proveBy(r session.Reader, f *protocol.Frame, from vclock.Seq, v *protocol.Voucher) (*protocol.Frame, error) {
+// frameProvenBy is [WithVoucher] for one voucher. It returns nil if the voucher does not cover the op.
+func frameProvenBy(r session.Reader, f *protocol.Frame, from vclock.Seq, v *protocol.Voucher) (*protocol.Frame, error) {
 	if v.Folded > 0 {
 		fold := v.Fold(f.Feed)
 		ours, held, err := ChainAt(r, f.Feed, v.Seq)

@@ -83,7 +83,7 @@ func Confirmations(r session.Reader) (map[protocol.Feed]vclock.Seq, error) {
 
 // KeepConfirmation records how far the core has confirmed the feed of another node.
 func KeepConfirmation(tx session.Tx, a protocol.FeedSeq) error {
-	if err := replica.UncoverBehind(tx, a); err != nil {
+	if err := replica.ListIfUnconfirmed(tx, a); err != nil {
 		return err
 	}
 	return tx.Put(ackKey(a.Feed), binary.AppendUvarint(nil, uint64(a.Seq)))

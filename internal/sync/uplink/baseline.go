@@ -36,9 +36,9 @@ func (k *storedCheckpoints) Read(space string, id session.CheckpointID) protocol
 	return k.last
 }
 
-// tellStart queues what the machine has to know of a space at the start. feeds has those that differ from the baseline
-// or have work, by origin.
-func (u *Uplink) tellStart(space string, baseline session.CheckpointID, feeds []protocol.Persisted) {
+// queueStartInputs queues what the machine has to know of a space at the start. feeds has the feeds that differ from the
+// baseline or have work, by origin.
+func (u *Uplink) queueStartInputs(space string, baseline session.CheckpointID, feeds []protocol.Persisted) {
 	idle := protocol.Idle{Space: space, Baseline: baseline}
 	for _, p := range feeds {
 		if p.Seq > 0 && u.hasWork(p) {
@@ -58,9 +58,9 @@ func (u *Uplink) hasWork(p protocol.Persisted) bool {
 	return p.Origin == u.origin || needsCore && p.Released < p.Seq
 }
 
-// retellIncomplete tells the machine again of the spaces whose baselines it could not read. A space with a damaged head
+// reloadIncompleteSpaces tells the machine again of the spaces whose baselines it could not read. A space with a damaged head
 // is left for a later call.
-func (u *Uplink) retellIncomplete() {
+func (u *Uplink) reloadIncompleteSpaces() {
 	for _, space := range u.machine.Incomplete() {
 		u.around("read the heads of a space", func(r session.Reader) (damage, err error) {
 			feeds, err := feedheads.SpaceStartOf(r, space, u.cfg.Machine.Node)

@@ -13,8 +13,8 @@ type rebasing struct {
 	committing bool
 }
 
-// rebaseLooks is how many spaces one turn looks at.
-const rebaseLooks = 1024
+// rebaseSpacesPerTurn is how many spaces one turn looks at.
+const rebaseSpacesPerTurn = 1024
 
 func (b *rebasing) add(space string) {
 	if b.queued[space] {
@@ -37,7 +37,7 @@ func (b *rebasing) take() string {
 // rebaseSpaces makes the latest checkpoint of each listed space its baseline, in one commit after the other.
 func (u *Uplink) rebaseSpaces() {
 	b := &u.rebasing
-	for range min(len(b.queue), rebaseLooks) {
+	for range min(len(b.queue), rebaseSpacesPerTurn) {
 		if b.committing || len(b.queue) == 0 {
 			return
 		}

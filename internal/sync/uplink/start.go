@@ -8,7 +8,8 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// Start takes in what the store holds. Nothing is done before the first call after it.
+// Start loads the store's feeds and their confirmations. The uplink acts on them only at the next call of one of its
+// methods.
 func (u *Uplink) Start() error {
 	var spaces []feedheads.SpaceStart
 	var confirmed []protocol.FeedSeq
@@ -28,7 +29,7 @@ func (u *Uplink) Start() error {
 	}
 	var heads []protocol.FeedHead
 	for _, s := range spaces {
-		u.tellStart(s.Space, s.Baseline, s.Feeds)
+		u.queueStartInputs(s.Space, s.Baseline, s.Feeds)
 		u.rebasing.add(s.Space)
 		for _, p := range s.Feeds {
 			if p.Seq > 0 && (u.hasWork(p) || s.Baseline == session.CheckpointID{}) { // else the store has a second copy
@@ -96,9 +97,9 @@ func (u *Uplink) confirmedAtStart(r session.Reader, spaces []feedheads.SpaceStar
 	return list, nil
 }
 
-// heldOf is [replica.HeadsBeginning] with the second copy of each damaged head.
+// heldOf is [replica.HeadsWithPrefix] with the second copy of each damaged head.
 func heldOf(r session.Reader, space, originPrefix string) ([]protocol.FeedSeq, error) {
-	held, damaged, err := replica.HeadsBeginning(r, space, originPrefix)
+	held, damaged, err := replica.HeadsWithPrefix(r, space, originPrefix)
 	if err != nil {
 		return nil, err
 	}

@@ -182,7 +182,7 @@ func (u *Uplink) turn() bool {
 		u.inputs = append(u.inputs, *carry)
 	}
 	u.Neighbours.Turn()
-	u.retellIncomplete()
+	u.reloadIncompleteSpaces()
 	return len(u.inputs) > before
 }
 
