@@ -14,9 +14,9 @@ import (
 
 // This file stores the first answer under an idempotency key, so that a retry gets the same answer.
 
-// The first answer under an idempotency key is kept for retries, if it shows the session. A small write changes little of
-// the session, so most answers are kept as a delta: compressed, with an earlier answer as the dictionary. That answer is the
-// base, and is kept whole. The names of the records of a session are:
+// Only an answer that shows the session is kept. A small write changes little of the session, so most answers are kept
+// as a delta: compressed, with an earlier answer as the dictionary. That answer is the base, and is kept whole. The
+// names of the records of a session are:
 //
 //	<key>              a whole answer, as JSON. Releases before deltas know only these
 //	deltaMark + <key>  the CRC-32 of the base, the key of the base, deltaMark again, and the compressed answer
@@ -34,7 +34,7 @@ const (
 	deltaShare = 8
 )
 
-// KeepAnswer keeps the first answer under a key.
+// KeepAnswer stores the first answer under an idempotency key.
 func KeepAnswer(tx session.Tx, space, id, key string, answer []byte) error {
 	if len(answer) <= smallAnswer {
 		return tx.Put(answerKey(space, id, key), answer)
