@@ -1,5 +1,7 @@
 // Package need decides whether a test runs: by the suite that it belongs to, and by the tools that the machine has.
 // `make test` ends with a list of the tests that were skipped, with the reasons given here.
+//
+// [Seed] and [Rand] give a randomized test its seed.
 package need
 
 import (
