@@ -168,7 +168,7 @@ func (d *driver) ingestFleet(frames []*protocol.Frame) error {
 		return nil
 	}
 	before := d.edge.fleet.persisted()
-	added, err := d.edge.fleet.take(frames)
+	added, err := d.edge.fleet.storeFrames(frames)
 	if err != nil {
 		return err
 	}

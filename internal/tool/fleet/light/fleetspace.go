@@ -47,8 +47,8 @@ func newFleetCopy(node string, rollouts []string) (*fleetCopy, error) {
 	})
 }
 
-// take stores frames with their vouchers. It returns how many ops were new.
-func (c *fleetCopy) take(frames []*protocol.Frame) (added int, err error) {
+// storeFrames stores frames with their vouchers. It returns how many ops were new.
+func (c *fleetCopy) storeFrames(frames []*protocol.Frame) (added int, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	err = c.store.Update(func(tx session.Tx) error {
@@ -94,7 +94,7 @@ func (c *fleetCopy) chooseVersions(r session.Reader) error {
 		if err != nil {
 			return fmt.Errorf("read the rollout %s: %w", use.name, err)
 		}
-		v := rollout.Using(placing(use.name), c.node, list, use.own.Has)
+		v := rollout.Using(rolloutOrderName(use.name), c.node, list, use.own.Has)
 		if use.own.Give(v) && v != nil && !use.own.Has(v.ID) {
 			use.own.Judge(v.ID, true, "")
 		}
@@ -102,8 +102,8 @@ func (c *fleetCopy) chooseVersions(r session.Reader) error {
 	return nil
 }
 
-// placing is the name by which a rollout puts the shops in order.
-func placing(name string) string { return FleetSpace + "/" + rollout.Prefix + name }
+// rolloutOrderName is the name by which a rollout puts the shops in order.
+func rolloutOrderName(name string) string { return FleetSpace + "/" + rollout.Prefix + name }
 
 // persisted returns the heads of all feeds. The caller must not change the list.
 func (c *fleetCopy) persisted() []protocol.Persisted {
@@ -197,4 +197,4 @@ func (e *Edge) Refuse(name string) error {
 }
 
 // Place says how early a rollout reaches the shop; see [rollout.Place].
-func (e *Edge) Place(name string) uint64 { return rollout.Place(placing(name), e.name) }
+func (e *Edge) Place(name string) uint64 { return rollout.Place(rolloutOrderName(name), e.name) }
