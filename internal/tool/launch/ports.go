@@ -14,7 +14,7 @@ import (
 )
 
 // This file reserves ports for servers that must know each other's address before they start, or that restart.
-// A port that ":0" gave does not do for that: once it is closed, any process may get it.
+// A port from ":0" is not enough, because any process may get that port once it is closed.
 //
 // A reservation is a listener on a second port, the guard. So it holds among all processes that use this package, also
 // while the server is down, and it ends with the process that made it.
@@ -24,10 +24,10 @@ const Loopback = "127.0.0.1"
 
 // Ports and guards lie below the range from which systems serve ":0" and outgoing connections.
 const (
-	first     = 12300 // so no guard takes port 22201, which the stored clusters of earlier releases need
-	end       = 20000
-	guardStep = 10000 // from a port to its guard
-	maxTries  = 1000
+	firstPort    = 12300 // so no guard takes port 22201, which the stored clusters of earlier releases need
+	endPort      = 20000
+	guardStep    = 10000 // from a port to its guard
+	maxPortTries = 1000
 )
 
 // ErrPortReserved says that another set holds the port.
@@ -45,14 +45,14 @@ func (s *PortSet) Address(host string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	return address(host, port), nil
+	return joinHostPort(host, port), nil
 }
 
 // Base reserves a port and the ports at the given offsets from it, and returns the first.
 func (s *PortSet) Base(host string, offsets ...int) (base int, err error) {
 	offsets = slices.Compact(slices.Sorted(slices.Values(append([]int{0}, offsets...))))
-	for range maxTries {
-		base = first + rand.N(end-first-slices.Max(offsets))
+	for range maxPortTries {
+		base = firstPort + rand.N(endPort-firstPort-slices.Max(offsets))
 		if err = s.Reserve(host, base, offsets); err == nil {
 			return base, nil
 		}
@@ -64,12 +64,12 @@ func (s *PortSet) Base(host string, offsets ...int) (base int, err error) {
 func (s *PortSet) Reserve(host string, base int, offsets []int) error {
 	var taken PortSet
 	for _, offset := range offsets {
-		guard, err := net.Listen("tcp", address(Loopback, base+offset+guardStep))
+		guard, err := net.Listen("tcp", joinHostPort(Loopback, base+offset+guardStep))
 		if err != nil {
 			return errors.Join(ErrPortReserved, err, taken.Release())
 		}
 		taken.guards = append(taken.guards, guard)
-		if err := process.CheckPortFree(context.Background(), address(host, base+offset)); err != nil {
+		if err := process.CheckPortFree(context.Background(), joinHostPort(host, base+offset)); err != nil {
 			return errors.Join(err, taken.Release())
 		}
 	}
@@ -90,4 +90,4 @@ func (s *PortSet) Release() (err error) {
 	return err
 }
 
-func address(host string, port int) string { return net.JoinHostPort(host, strconv.Itoa(port)) }
+func joinHostPort(host string, port int) string { return net.JoinHostPort(host, strconv.Itoa(port)) }

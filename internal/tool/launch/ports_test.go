@@ -16,7 +16,7 @@ func TestReservationOutlastsTheServer(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, port := range []int{base, base + 7} {
-		server, err := net.Listen("tcp", address(Loopback, port))
+		server, err := net.Listen("tcp", joinHostPort(Loopback, port))
 		if err != nil {
 			t.Fatal(err)
 		}
