@@ -21,9 +21,9 @@ type Checkpoints interface {
 	Read(space string, id session.CheckpointID) Checkpoint
 }
 
-// Idle tells of the feeds of a space that have no work: those of this node are released, and those of other nodes need
-// no confirmation. Heads lists those that differ from Baseline, as [Checkpoint.Shorten] does. Idle follows the [Persisted]
-// of the other feeds of the space, at the start or after [Edge.Incomplete].
+// Idle tells the machine of the feeds of a space that have no work. Such a feed is released if it is this node's, and
+// otherwise needs no confirmation. Heads lists those that differ from Baseline, as [Checkpoint.Shorten] does. Idle
+// follows the [Persisted] of the other feeds of the space, at the start or after [Edge.Incomplete].
 type Idle struct {
 	Space    string
 	Baseline session.CheckpointID // zero: none

@@ -48,8 +48,9 @@ func (e *Edge) planFrames(at Instant, f *upFeed) {
 	}
 }
 
-// sizeNextBatch follows a publication that was answered after took. The next batch has as many frames as go up in about
-// quickTrip, and twice as many at most. The end of a backlog forgets the size, because the next may meet another link.
+// sizeNextBatch is called when a publication is answered. took is how long the answer took. The next batch has as many
+// frames as go up in about quickTrip, and twice as many at most. The size is reset at the end of a backlog, because the
+// next backlog may go over another link.
 func (f *upFeed) sizeNextBatch(took time.Duration, backlog bool) {
 	switch {
 	case !backlog || took > slowTrip:

@@ -15,6 +15,8 @@
 // an input; time is an argument; every Step may ask for one wake-up. What a
 // replica holds, and whether a frame fits it, is decided in protocol/replica.
 //
+// [SendProgress] counts the messages in flight, for the flow control of deliveries and of region links.
+//
 // What may be relied on:
 //
 //   - An op is released from the outbox only when the required number of

@@ -11,11 +11,12 @@ import (
 // to the same size: see Attach.Room.
 
 const (
-	firstPartBytes = 8 << 10 // holds the whole list of an edge with a few spaces
-	leastPartBytes = 2 << 10
-	partTime       = 4 * time.Second // for a part and its answer together
-	thinnestLine   = 2000            // bytes a second: 16 kbit/s
-	// leastPartDoubles is after how many parts their least size doubles, so that small parts do not use up MaxParts.
+	firstPartBytes  = 8 << 10 // holds the whole list of an edge with a few spaces
+	leastPartBytes  = 2 << 10
+	partTime        = 4 * time.Second // for a part and its answer together
+	slowestLineRate = 2000            // bytes a second: 16 kbit/s
+	// leastPartDoubles is the number of parts after which the least size of a part doubles, so that small parts do not
+	// use up MaxParts.
 	leastPartDoubles = 200
 )
 
@@ -36,9 +37,9 @@ func (s *partSizer) beginList() {
 	s.listing = false
 }
 
-// answered sizes the part behind p, whose answer had so many bytes and took so long. It returns how long that next part
-// should take.
-func (s *partSizer) answered(p Part, bytes int, took time.Duration) time.Duration {
+// sizeNextPart sets the size of the part that follows p. bytes and took are the size of the answer to p, and the time that
+// it took. The result is how long the next part should take.
+func (s *partSizer) sizeNextPart(p Part, bytes int, took time.Duration) time.Duration {
 	s.listing = !p.Last()
 	s.cautious = s.cautious && s.listing
 	moved, before := max(s.sent, bytes), s.bytes
@@ -68,11 +69,12 @@ func (e *Edge) partRoom(n uint64, bytes int) int {
 
 // firstAnswerTime is how long the thinnest line needs for the first part and an answer of the same size.
 func (s *partSizer) firstAnswerTime() time.Duration {
-	return 2 * time.Duration(min(s.sent, firstPartBytes)) * time.Second / thinnestLine
+	return 2 * time.Duration(min(s.sent, firstPartBytes)) * time.Second / slowestLineRate
 }
 
-// incoming puts off the repeat of a part, because its answer may be what is coming, or may queue behind that.
-func (e *Edge) incoming(at Instant) {
+// postponePartRepeat postpones the repeat of a part while bytes arrive. Those bytes may be the part's answer, or the answer may
+// wait behind them.
+func (e *Edge) postponePartRepeat(at Instant) {
 	d := &e.down
 	d.heard = at
 	until := min(at.Later(e.cfg.HeartbeatLost), d.list.asked.Later(PartPatience))
@@ -138,9 +140,9 @@ func answerBytes(m Attached) (bytes int) {
 // Fills reports whether so many feeds leave no room in the answer to an attach.
 func (m Attach) Fills(feeds int) bool { return m.Room > 0 && feeds*wireHeadBytes > m.Room }
 
-// crowdsList reports whether the deliveries in flight take as much of the line as a part, while the list goes on. Further
-// ones would hold up the answers.
-func (a *attachment) crowdsList() bool {
+// deliveriesDelayList reports whether the deliveries in flight take as much of the line as a part, while the list goes
+// on. Further ones would hold up the answers.
+func (a *attachment) deliveriesDelayList() bool {
 	return a.room > 0 && a.deliveries.InFlightSize()+a.deliveries.InFlight()*deliveryBytes >= a.room
 }
 

@@ -233,11 +233,11 @@ func TestListsFitThinLines(t *testing.T) {
 // A shaper lets the first part pass at once, so the second one is far too large for the line.
 func TestListAfterBurst(t *testing.T) {
 	t.Parallel()
-	o := newOffice(t, shops(1000, 3), shops(1000, 3), lane{rate: thinnestLine, burst: 2 * firstPartBytes, delay: 10 * time.Millisecond})
+	o := newOffice(t, shops(1000, 3), shops(1000, 3), lane{rate: slowestLineRate, burst: 2 * firstPartBytes, delay: 10 * time.Millisecond})
 	o.stepEdge(LinkUp{Core: "core-1"})
 	o.run(func() bool { return o.lists > 1 })
 	o.stepEdge(LinkDown{})
-	o.up = lane{rate: thinnestLine, burst: 2 * firstPartBytes, delay: 10 * time.Millisecond}
+	o.up = lane{rate: slowestLineRate, burst: 2 * firstPartBytes, delay: 10 * time.Millisecond}
 	o.down = o.up
 	o.attach()
 	if o.lists != 1 {
@@ -283,7 +283,7 @@ func TestSmallPartsDoNotUseUpMaxParts(t *testing.T) {
 // In a cluster with regions too, an upload waits for the first answer only.
 func TestUploadDoesNotWaitForTheList(t *testing.T) {
 	t.Parallel()
-	o := newOffice(t, shops(300, 4), shops(300, 4), lane{rate: thinnestLine})
+	o := newOffice(t, shops(300, 4), shops(300, 4), lane{rate: slowestLineRate})
 	own := Feed{"store-0299", "edge-1~a"}
 	o.ours.fill(own, 1)
 	o.stepEdge(Persisted{Feed: own, Head: o.ours.head(own)})

@@ -2,9 +2,9 @@ package protocol
 
 import "testing"
 
-func TestTracker(t *testing.T) {
+func TestSendProgress(t *testing.T) {
 	t.Parallel()
-	var p Progress
+	var p SendProgress
 	for i, size := range []int{10, 0, 30} {
 		if n := p.Send(size); n != uint64(i+1) {
 			t.Fatalf("message %d has the number %d", i+1, n)

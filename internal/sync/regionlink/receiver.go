@@ -27,8 +27,8 @@ type receiver struct {
 
 	untold  queue[protocol.Feed] // feeds whose heads are to be sent
 	again   []protocol.Feed
-	offered map[string]bool   // spaces that the sender has sent although its region no longer holds them
-	out     protocol.Progress // counts heads
+	offered map[string]bool       // spaces that the sender has sent although its region no longer holds them
+	out     protocol.SendProgress // counts heads
 	due     bool
 
 	got      uint64    // the last message of the sender

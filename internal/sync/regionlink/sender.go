@@ -35,8 +35,8 @@ type sender struct {
 	lacks  map[protocol.Feed]*lack
 
 	lines  map[string]*line
-	unsent queue[string]     // spaces
-	out    protocol.Progress // counts bytes
+	unsent queue[string]         // spaces
+	out    protocol.SendProgress // counts bytes
 	due    bool
 }
 
