@@ -164,7 +164,7 @@ func (n *node) hear(from *node, place protocol.Place, data []byte, what string, 
 		}
 		n.mustBeEntitled(m)
 		if ask, reminds := m.(protocol.ClaimAsk); reminds {
-			n.remind(ask)
+			n.handleReminder(ask)
 			return
 		}
 		if _, want := m.(protocol.Want); want || place == protocol.ToNode || place == protocol.ToReceiving {

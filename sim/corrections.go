@@ -33,8 +33,8 @@ type correcting struct {
 	unsent []session.Op
 }
 
-// corrections plans the work for the first partition that cuts a single edge off from everybody.
-func (w *world) corrections() {
+// scheduleCorrections plans the work for the first partition that cuts a single edge off from everybody.
+func (w *world) scheduleCorrections() {
 	w.correcting.published = map[protocol.Feed]vclock.Seq{}
 	for _, f := range w.plan.Faults {
 		i := slices.IndexFunc(w.nodes, func(n *node) bool { return !n.plan.Core && slices.Equal(f.Nodes, []string{n.name}) })

@@ -13,7 +13,8 @@
 // judge the outcome (package check); what the world itself can see beyond that,
 // such as an outbox that is released too early, it reports as it happens.
 //
-// This package has the world: nodes, network, streams, disks, faults, and the oracles that look at several of them.
+// This package has the world: nodes, network, streams, disks, faults, and the oracles that look at several of them. It
+// also reduces a failing plan to a small one; see minimize.go.
 // The packages plan, generate and ledger have plans, their generation and the allowed losses.
 //
 // The page sim/model.md says what stands in for the network, JetStream, disks and clocks, what a seed

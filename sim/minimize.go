@@ -25,9 +25,9 @@ func minimizePlan(failed *plan.Plan, seed uint64, runs int, test func(*plan.Plan
 	for before := -1; s.left > 0 && before != s.best.Size(); {
 		before = s.best.Size()
 		s.shorten()
-		s.faults()
-		s.nodes()
-		s.calls()
+		s.removeFaults()
+		s.removeNodes()
+		s.removeCalls()
 		s.simplify()
 	}
 }
@@ -94,9 +94,9 @@ func (s *shrinker) shorten() {
 	}
 }
 
-// without removes chunks from a list of so many things, half of it at first and
-// single ones at last.
-func (s *shrinker) without(count func() int, drop func(p *plan.Plan, from, to int)) {
+// removeChunks removes chunks from a list of the plan while the plan still fails. The chunks begin at half of the list, and
+// end at one item. count returns the length of the list, and drop removes a chunk.
+func (s *shrinker) removeChunks(count func() int, drop func(p *plan.Plan, from, to int)) {
 	for size := max(count()/2, 1); ; size /= 2 {
 		for from := 0; from < count(); {
 			p := *s.best
@@ -111,21 +111,21 @@ func (s *shrinker) without(count func() int, drop func(p *plan.Plan, from, to in
 	}
 }
 
-func (s *shrinker) faults() {
-	s.without(func() int { return len(s.best.Faults) }, func(p *plan.Plan, from, to int) {
+func (s *shrinker) removeFaults() {
+	s.removeChunks(func() int { return len(s.best.Faults) }, func(p *plan.Plan, from, to int) {
 		p.Faults = slices.Delete(slices.Clone(p.Faults), from, to)
 	})
 }
 
-func (s *shrinker) calls() {
-	s.without(func() int { return len(s.best.Calls) }, func(p *plan.Plan, from, to int) {
+func (s *shrinker) removeCalls() {
+	s.removeChunks(func() int { return len(s.best.Calls) }, func(p *plan.Plan, from, to int) {
 		p.Calls = slices.Delete(slices.Clone(p.Calls), from, to)
 	})
 }
 
-// nodes removes nodes with everything that names them.
-func (s *shrinker) nodes() {
-	s.without(func() int { return len(s.best.Nodes) }, func(p *plan.Plan, from, to int) {
+// removeNodes removes nodes with everything that names them.
+func (s *shrinker) removeNodes() {
+	s.removeChunks(func() int { return len(s.best.Nodes) }, func(p *plan.Plan, from, to int) {
 		gone := map[string]bool{}
 		for _, n := range p.Nodes[from:to] {
 			gone[n.Name] = true
@@ -164,7 +164,7 @@ func remainingNames(names []string, gone map[string]bool) []string {
 	return slices.DeleteFunc(slices.Clone(names), func(n string) bool { return gone[n] })
 }
 
-// simplify takes away what is left beside nodes, faults and calls.
+// simplify tries the plan with a plain network, without corrections and labels, and with plain calls.
 func (s *shrinker) simplify() {
 	plain := plan.Quality{Delay: cmp.Or(s.best.Net.Delay.Round(time.Millisecond), time.Millisecond)}
 	if s.best.Net != plain {

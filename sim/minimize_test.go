@@ -34,7 +34,7 @@ func TestOnlyTheCauseAndTheCoreRemain(t *testing.T) {
 	}
 }
 
-func TestSearchEnds(t *testing.T) {
+func TestMinimizingEnds(t *testing.T) {
 	t.Parallel()
 	for _, stopAt := range []int{3, 100} {
 		runs := 0

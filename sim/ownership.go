@@ -40,8 +40,8 @@ func (n *node) noteWrite(space string) {
 	}
 }
 
-// remind takes the question of another node that waits for this edge.
-func (n *node) remind(ask protocol.ClaimAsk) {
+// handleReminder takes the question of another node that waits for this edge.
+func (n *node) handleReminder(ask protocol.ClaimAsk) {
 	if ask.Kind != protocol.AskCall {
 		n.owning.reminded = true
 		n.settleSpace()

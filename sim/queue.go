@@ -4,22 +4,22 @@ import "time"
 
 // This file orders the pending steps of a simulation by virtual time.
 
-// queueItem is something that happens at a moment of virtual time.
-type queueItem struct {
+// pendingStep is something that happens at a moment of virtual time.
+type pendingStep struct {
 	At     time.Duration
 	Serial uint64 // breaks ties: first come, first served
 	Do     func()
 }
 
-// stepQueue is a binary heap of events, the earliest first.
-type stepQueue []queueItem
+// stepQueue is a binary heap of steps, the earliest first.
+type stepQueue []pendingStep
 
 func (q stepQueue) less(i, j int) bool {
 	return q[i].At < q[j].At || q[i].At == q[j].At && q[i].Serial < q[j].Serial
 }
 
-// Push adds an event.
-func (q *stepQueue) Push(e queueItem) {
+// Push adds a step.
+func (q *stepQueue) Push(e pendingStep) {
 	h := append(*q, e)
 	i := len(h) - 1
 	for i > 0 {
@@ -33,11 +33,11 @@ func (q *stepQueue) Push(e queueItem) {
 	*q = h
 }
 
-// Pop takes the earliest event; there must be one.
-func (q *stepQueue) Pop() queueItem {
+// Pop removes and returns the earliest step. The queue must not be empty.
+func (q *stepQueue) Pop() pendingStep {
 	h := *q
 	first, last := h[0], len(h)-1
-	h[0], h[last] = h[last], queueItem{}
+	h[0], h[last] = h[last], pendingStep{}
 	h = h[:last]
 	for i := 0; ; {
 		next := 2*i + 1

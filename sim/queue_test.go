@@ -12,12 +12,12 @@ func TestQueueOrder(t *testing.T) {
 	t.Parallel()
 	rng := rand.New(rand.NewPCG(1, 1))
 	var q stepQueue
-	var last queueItem
+	var last pendingStep
 	left, serial := 0, uint64(0)
 	for range 5000 {
 		if left == 0 || rng.IntN(5) > 1 {
 			serial++
-			q.Push(queueItem{At: last.At + time.Duration(rng.IntN(20)), Serial: serial})
+			q.Push(pendingStep{At: last.At + time.Duration(rng.IntN(20)), Serial: serial})
 			left++
 			continue
 		}
