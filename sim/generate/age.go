@@ -9,17 +9,17 @@ import (
 	"github.com/causeway-sync/causeway/sim/plan"
 )
 
-// LastAgelessSeed is the last seed whose plan has nothing of [generator.age]. The gate, tests and seeded mistakes name seeds
-// up to it.
+// LastAgelessSeed is the last seed whose plan has nothing of [generator.addEndedFeeds]. The gate, tests and seeded
+// mistakes name seeds up to it.
 const LastAgelessSeed = 1_799_110_000
 
 // untilCovered is mostly long enough for a new origin to bring about a checkpoint, and for the nodes to drop the feeds that
 // it covers.
 const untilCovered = 15 * time.Second
 
-// age gives one plan in three many ended feeds, and a checkpoint for every new origin or two. Old disks and clones then
+// addEndedFeeds gives one plan in three many ended feeds, and a checkpoint for every new origin or two. Old disks and clones then
 // come back with feeds that the other nodes have dropped from memory.
-func (d *generator) age() {
+func (d *generator) addEndedFeeds() {
 	p := &d.plan
 	if d.seed <= LastAgelessSeed || len(p.Expect.Without) > 0 || len(d.edges) == 0 || !d.oneIn(3) { // a calm plan has no faults
 		return

@@ -50,7 +50,7 @@ func Draw(seed uint64, shape Shape) *plan.Plan {
 	d.using("time").time()
 	d.using("focus").focus()
 	d.using("site").site()
-	d.using("age").age()
+	d.using("age").addEndedFeeds()
 	d.dropTypists()
 	d.using("retention").retention()
 	d.using("grace").grace()
@@ -94,7 +94,7 @@ func Draw(seed uint64, shape Shape) *plan.Plan {
 	if seed > lastChainlessSeed {
 		d.using("chain").chain()
 	}
-	d.using("order").order()
+	d.using("order").addSeenVersionsAndParents()
 	if seed > LastOrderlessSeed {
 		d.using("wrong time").wrongTime()
 	}

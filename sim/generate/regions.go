@@ -43,7 +43,7 @@ func drawRegions(seed uint64, shape Shape) *plan.Plan {
 	if lost == "" && d.oneIn(6) {
 		d.moveInCut(names, cores)
 	}
-	d.using("age").age()
+	d.using("age").addEndedFeeds()
 	if seed > lastPlainRegionSeed {
 		if d.using("returns"); lost == "" && d.oneIn(2) {
 			d.removedReturns(names, cores)
@@ -60,7 +60,7 @@ func drawRegions(seed uint64, shape Shape) *plan.Plan {
 	if seed > lastChainlessRegionSeed {
 		d.using("chain").chain()
 	}
-	d.using("order").order()
+	d.using("order").addSeenVersionsAndParents()
 	d.using("upload").uploadBatches()
 	slices.SortStableFunc(p.Faults, func(a, b plan.Fault) int { return cmp.Compare(a.At, b.At) })
 	slices.SortStableFunc(p.Place, func(a, b plan.Placement) int { return cmp.Compare(a.At, b.At) })
