@@ -50,7 +50,7 @@ func TestPanicOfAHandlerIsAnError(t *testing.T) {
 				continue
 			}
 			line := <-logged
-			if !strings.Contains(line, "level=ERROR") || !strings.Contains(line, c.want) || !strings.Contains(line, "panics_test.faulty") ||
+			if !strings.Contains(line, "level=ERROR") || !strings.Contains(line, c.want) || !strings.Contains(line, "process_test.faulty") ||
 				strings.Contains(line, "PIN") {
 				t.Errorf("%s, HTTP/2 %v: got %s, want an error with %q and the stack", c.path, http2, line, c.want)
 			}
