@@ -7,6 +7,9 @@ import (
 	"testing"
 )
 
+// devHost is the address on which causeway dev listens.
+const devHost = "127.0.0.1"
+
 // The error names the port that is taken, and nothing of the nodes that had to stop for it.
 func TestDevWithPortInUse(t *testing.T) {
 	t.Parallel()

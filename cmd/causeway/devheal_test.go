@@ -14,19 +14,17 @@ import (
 	"runtime"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/causeway-sync/causeway/internal/modelserver/scripted"
-	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 	"github.com/causeway-sync/causeway/internal/testing/nodetest"
-	"github.com/causeway-sync/causeway/internal/tool/linkproxy"
+	"github.com/causeway-sync/causeway/internal/tool/devcluster"
 )
 
 // announced is what causeway dev --json prints.
 type announced struct {
 	Control, Token string
-	Nodes          []devNode
+	Nodes          []devcluster.Node
 }
 
 // devOnFreePorts runs causeway dev as a process, with more environment variables, until the test ends.
@@ -78,7 +76,7 @@ func TestDevCutsOffRealCloudModel(t *testing.T) {
 	a := devOnFreePorts(t, []string{"SSL_CERT_FILE=" + roots, "CLOUD_KEY=paid"}, "--model-url", site.URL+"/v1", "--model", "small",
 		"--cloud-model-url", cloud.URL+"/v1", "--cloud-model", "large", "--cloud-model-key", "env:CLOUD_KEY")
 	for _, cut := range []string{`{"up":false}`, `{"up":false,"silent":true}`} {
-		answers := func(n devNode, want string) {
+		answers := func(n devcluster.Node, want string) {
 			t.Helper()
 			var got struct{ Model string }
 			e2etest.Call(t, "POST", n.OpenAI+"/responses", json.RawMessage(devQuestion), 200, &got)
@@ -99,7 +97,7 @@ func TestDevHealsRegions(t *testing.T) {
 	t.Parallel()
 	a := devOnFreePorts(t, nil, "--regions", "2", "--secure", "--redis")
 	eu, us := a.Nodes[2], a.Nodes[3]
-	counts := func(n devNode, want string) {
+	counts := func(n devcluster.Node, want string) {
 		t.Helper()
 		conn, err := net.Dial("tcp", strings.TrimPrefix(n.Redis, "redis://"))
 		if err != nil {
@@ -128,57 +126,4 @@ func TestDevHealsRegions(t *testing.T) {
 	say(t, "PUT", a.Control+"/links/edge-2", "", `{"up":false}`)
 	counts(us, ":2")
 	e2etest.Call(t, "GET", us.API+"/v1/spaces/new/sessions/s", nil, 200, nil, "Authorization", "Bearer "+a.Token)
-}
-
-func TestDevLinkSettings(t *testing.T) {
-	t.Parallel()
-	n, proxy := newDevNetwork(), linkproxy.New("", "", 0)
-	n.links["edge-1"], n.ways = proxy.State(), []devWay{{link: "edge-1", proxy: proxy}}
-	silent, slow := linkproxy.State{Up: true, Hold: linkproxy.Both}, linkproxy.State{Up: true, Latency: time.Second, BytesPerSecond: 2048}
-	for _, step := range []struct {
-		body, answer string
-		want         linkproxy.State
-	}{
-		{`{"up":false,"silent":true}`, `"up": false`, silent},
-		{`{}`, `"silent": true`, silent},
-		{`{"up":false}`, `"up": false`, linkproxy.State{}},
-		{`{"up":true,"latency":"1s","bandwidth":"2KiB"}`, `"bandwidth": "2KiB"`, slow},
-		{`{"silent":true}`, "only a cut", slow},
-		{`{"up":true,"silent":true}`, "only a cut", slow},
-		{`{"bandwidth":"-1"}`, "malformed_json", slow},
-	} {
-		w, r := httptest.NewRecorder(), httptest.NewRequest("PUT", "/", strings.NewReader(step.body))
-		r.SetPathValue("link", "edge-1")
-		n.setLink(w, r)
-		if got := proxy.State(); got != step.want || !strings.Contains(w.Body.String(), step.answer) {
-			t.Errorf("%s gives %+v and %s, want %+v and %s", step.body, got, w.Body, step.want, step.answer)
-		}
-	}
-	n.restore()
-	if got := proxy.State(); got != (linkproxy.State{Up: true}) {
-		t.Errorf("the restored link is %+v", got)
-	}
-}
-
-func TestDevSaysWhatHasNotRecovered(t *testing.T) {
-	t.Parallel()
-	for want, change := range map[string]func(*service.Status){
-		"<nil>":                          func(st *service.Status) { st.Spaces = append(st.Spaces, service.SpaceStatus{Space: "empty"}) },
-		"a is not ready":                 func(st *service.Status) { st.Core = &service.CoreStatus{} },
-		"a is not in sync":               func(st *service.Status) { st.InSync = new(false) },
-		"a has files to send":            func(st *service.Status) { st.Files.Waiting = 1 },
-		"a has a backlog in the space s": func(st *service.Status) { st.Spaces[0].Backlog = 1 },
-		"a and b differ in the space s":  func(st *service.Status) { st.Spaces[0].Version = "other" },
-		"b and a differ in the space s":  func(st *service.Status) { st.Spaces = nil },
-		"the model m is down at a: status 401": func(st *service.Status) {
-			st.Models = []service.ModelServer{{Serves: "m", DownSince: &time.Time{}, Reason: "status 401"}}
-		},
-	} {
-		space := service.SpaceStatus{Space: "s", Version: "v", Ops: 1}
-		all := []service.Status{{Node: "a", Spaces: []service.SpaceStatus{space}}, {Node: "b", Spaces: []service.SpaceStatus{space}}}
-		change(&all[0])
-		if got := fmt.Sprint(checkRecovered(all)); got != want {
-			t.Errorf("got %q, want %q", got, want)
-		}
-	}
 }

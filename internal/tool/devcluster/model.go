@@ -1,11 +1,9 @@
-package main
+package devcluster
 
 import (
 	"bytes"
 	"cmp"
 	"context"
-	"errors"
-	"fmt"
 	"io"
 	"log/slog"
 	"net"
@@ -13,7 +11,6 @@ import (
 	"net/http/httputil"
 	"net/url"
 
-	"github.com/causeway-sync/causeway/internal/auth/secret"
 	"github.com/causeway-sync/causeway/internal/front"
 	"github.com/causeway-sync/causeway/internal/modelserver"
 	"github.com/causeway-sync/causeway/internal/modelserver/scripted"
@@ -22,62 +19,60 @@ import (
 )
 
 const (
-	devModelName = "assistant"
-	devOpenAI    = "/v1/spaces/default/openai"
+	// ModelName is the name under which clients ask for the model.
+	ModelName = "assistant"
+
+	openAIPath = "/v1/spaces/default/openai"
 
 	maxRelayedBytes = 256 << 20 // of a request to a real cloud model
 )
 
-// devModel has the flags that name a real model server.
-type devModel struct{ url, name, key string }
-
-// check takes the name of the model's flag, with which the other two begin.
-func (m devModel) check(flag string) error {
-	if m == (devModel{}) {
-		return nil
-	}
-	return errors.Join(modelserver.CheckURL(flag+"-url", m.url), modelserver.CheckKey(secret.Ref{Key: flag + "-key", From: m.key}, false))
+// Model names a real Chat Completions server. The zero Model stands for a scripted model.
+type Model struct {
+	URL  string // the base URL
+	Name string // the model's name at that server
+	Key  string // a reference to the API key, such as env:OPENAI_API_KEY
 }
 
-// at returns the settings of a node that reaches the model at a base URL.
-func (m devModel) at(base string) modelserver.Server {
-	return modelserver.Server{URL: base, API: modelserver.Chat, Model: cmp.Or(m.name, devModelName), Key: m.key, Spaces: []string{"*"}}
+// serverAt returns the settings of a node that reaches the model at a base URL.
+func (m Model) serverAt(base string) modelserver.Server {
+	return modelserver.Server{URL: base, API: modelserver.Chat, Model: cmp.Or(m.Name, ModelName), Key: m.Key, Spaces: []string{"*"}}
 }
 
-// models returns the models of a node that reaches the cloud at an address. A model without flags is scripted, but a
+// models returns the models of a node that reaches the cloud at an address. A model without a URL is scripted, but a
 // scripted one never comes before a real one.
-func (o devOptions) models(cloudAddr string) modelserver.Config {
-	cloud, site := o.cloud.at("http://"+cloudAddr), o.site.at(o.site.url)
-	if o.cloud.url == "" && o.site.url != "" {
-		return modelserver.Config{devModelName: {site}}
+func (o Options) models(cloudAddr string) modelserver.Config {
+	cloud, site := o.CloudModel.serverAt("http://"+cloudAddr), o.SiteModel.serverAt(o.SiteModel.URL)
+	if o.CloudModel.URL == "" && o.SiteModel.URL != "" {
+		return modelserver.Config{ModelName: {site}}
 	}
-	if o.cloud.url == "" {
+	if o.CloudModel.URL == "" {
 		cloud.Model, cloud.Media = "scripted-cloud", "links"
 	}
-	if o.site.url == "" {
+	if o.SiteModel.URL == "" {
 		site.URL, site.Model, site.Pinned = o.controlURL()+"/scripted/site", "scripted-site", true
 	}
 	site.AnswerAnew = true
-	return modelserver.Config{devModelName: {cloud, site}}
+	return modelserver.Config{ModelName: {cloud, site}}
 }
 
 // openCloud serves the cloud model on loopback, so that a link can lead to it as to a core node.
-func (d *devCluster) openCloud(ctx context.Context, log *slog.Logger) error {
+func (cl *cluster) openCloud(ctx context.Context, log *slog.Logger) error {
 	var model http.Handler = scripted.Model{}
-	if d.opts.cloud.url != "" {
-		base, err := url.Parse(d.opts.cloud.url)
+	if cl.opts.CloudModel.URL != "" {
+		base, err := url.Parse(cl.opts.CloudModel.URL)
 		if err != nil {
 			return err
 		}
 		model = relayTo(base, log)
 	}
-	l, err := front.Listen(ctx, "cloud model", net.JoinHostPort(devHost, "0"))
+	l, err := front.Listen(ctx, "cloud model", net.JoinHostPort(loopback, "0"))
 	if err != nil {
 		return err
 	}
 	srv := &http.Server{Handler: onlyLocalHosts(model)} // a timeout would close connections during a silent cut
-	d.cloud = l.Addr().String()
-	d.parts = append(d.parts, lifecycle.Part{Name: "cloud model", Run: func(ctx context.Context) error { return front.Serve(ctx, srv, l) }})
+	cl.cloud = l.Addr().String()
+	cl.parts = append(cl.parts, lifecycle.Part{Name: "cloud model", Run: func(ctx context.Context) error { return front.Serve(ctx, srv, l) }})
 	return nil
 }
 
@@ -109,16 +104,4 @@ func relayTo(base *url.URL, log *slog.Logger) http.Handler {
 		r.GetBody = func() (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(body)), nil }
 		proxy.ServeHTTP(w, r)
 	})
-}
-
-func (d *devCluster) greetModel(w io.Writer) {
-	addr := d.opts.addr(1)
-	if len(d.edges) > 0 {
-		addr = d.edges[0].Addr()
-	}
-	servers := cmp.Or(d.opts.site.url, "scripted; --model-url names a real server")
-	if d.opts.cloud.url != "" {
-		servers = d.opts.cloud.url + "; during a cut: " + servers
-	}
-	fmt.Fprintf(w, "For OpenAI SDKs:\n  base URL http://%s%s\n  model    %s (%s)\n\n", addr, devOpenAI, devModelName, servers)
 }

@@ -1,4 +1,4 @@
-package main
+package devcluster
 
 import (
 	"context"
@@ -13,56 +13,56 @@ import (
 )
 
 const (
-	devHealTimeout = time.Minute
-	devHealPoll    = 50 * time.Millisecond
-	devHealLooks   = 2 // good ones in a row: at the first, a node may not have noticed a cut that has only just ended
+	healTimeout      = time.Minute
+	healPollInterval = 50 * time.Millisecond
+	healChecks       = 2 // good checks in a row: at the first check, a node may not have noticed a cut that has only just ended
 )
 
-// heal restores the network, and answers when the cluster has recovered. A test that begins then meets nothing of an earlier cut.
-func (d *devCluster) heal(w http.ResponseWriter, r *http.Request) {
-	d.network.restore()
-	if err := awaitRecovery(r.Context(), d.clients); err != nil {
+// heal restores the network, and answers when the cluster has recovered. A test that begins then is not affected by an earlier cut.
+func (cl *cluster) heal(w http.ResponseWriter, r *http.Request) {
+	cl.network.restore()
+	if err := awaitRecovery(r.Context(), cl.clients); err != nil {
 		writeProblem(w, http.StatusGatewayTimeout, "not_healed", fmt.Sprintf("the links are restored, but %v", err))
 		return
 	}
-	answerJSON(w, http.StatusOK, d.overview())
+	answerJSON(w, http.StatusOK, cl.overview())
 }
 
 // openClients makes the clients by which a heal asks the nodes for their status.
-func (d *devCluster) openClients() error {
-	for _, n := range d.nodes() {
+func (cl *cluster) openClients() error {
+	for _, n := range cl.nodes() {
 		c, err := client.New(n.API)
 		if err != nil {
 			return err
 		}
 		c.Tries = 1
-		if d.opts.safe {
-			c.Token = client.TokenFile(d.opts.tokenFile())
+		if cl.opts.Secure {
+			c.Token = client.TokenFile(cl.opts.tokenFile())
 		}
-		d.clients = append(d.clients, c)
+		cl.clients = append(cl.clients, c)
 	}
 	return nil
 }
 
 func awaitRecovery(ctx context.Context, nodes []*client.Client) error {
-	deadline := time.Now().Add(devHealTimeout)
-	for good := 0; good < devHealLooks; {
-		if err := lifecycle.Sleep(ctx, devHealPoll); err != nil {
+	deadline := time.Now().Add(healTimeout)
+	for goodChecks := 0; goodChecks < healChecks; {
+		if err := lifecycle.Sleep(ctx, healPollInterval); err != nil {
 			return err
 		}
-		switch err := askRecovered(ctx, nodes); {
+		switch err := checkNodesRecovered(ctx, nodes); {
 		case err == nil:
-			good++
+			goodChecks++
 		case time.Now().After(deadline):
 			return err
 		default:
-			good = 0
+			goodChecks = 0
 		}
 	}
 	return nil
 }
 
-func askRecovered(ctx context.Context, nodes []*client.Client) error {
+func checkNodesRecovered(ctx context.Context, nodes []*client.Client) error {
 	all := make([]service.Status, len(nodes))
 	for i, c := range nodes {
 		if err := c.Do(ctx, client.Call{Method: http.MethodGet, Path: "/v1/status"}, &all[i]); err != nil {

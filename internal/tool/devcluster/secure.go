@@ -1,4 +1,4 @@
-package main
+package devcluster
 
 import (
 	"crypto/rand"
@@ -14,19 +14,19 @@ import (
 	"github.com/causeway-sync/causeway/protocol/peers"
 )
 
-// devTokenLife is how long the token holds that causeway dev --secure prints.
-const devTokenLife = 24 * time.Hour
+// tokenLifetime is how long the token of a secure cluster is valid.
+const tokenLifetime = 24 * time.Hour
 
-// found founds the cluster at the first core node, and has all others join. What is there stays.
-func (o devOptions) found() error {
+// foundCluster founds the cluster at the first core node, and enrolls all other nodes. Existing credentials stay.
+func (o Options) foundCluster() error {
 	cores := o.allCores()
 	first := cores[0]
 	_, err := credentials.Found(o.dir(first.name), "dev", first.name, credentials.Settings{Begins: first.region})
 	if err != nil && !errors.Is(err, credentials.ErrHas) {
 		return err
 	}
-	if o.regions > 1 {
-		if err := o.placeEverywhere(first); err != nil {
+	if o.Regions > 1 {
+		if err := o.placeSpacesInAllRegions(first); err != nil {
 			return fmt.Errorf("place the spaces in both regions: %w", err)
 		}
 	}
@@ -36,7 +36,7 @@ func (o devOptions) found() error {
 		}
 	}
 	every := []trust.Grant{{Space: trust.Every, Write: true}}
-	for i := range o.edges {
+	for i := range o.Edges {
 		who := trust.Identity{Role: peers.Edge, Name: fmt.Sprintf("edge-%d", i+1), Spaces: every}
 		if err := o.enroll(o.coresIn(o.regionOf(i))[0], who); err != nil {
 			return err
@@ -45,34 +45,34 @@ func (o devOptions) found() error {
 	return nil
 }
 
-// issueToken gives a token that allows everything, and keeps it in a file for other commands.
-func (o devOptions) issueToken() (string, error) {
+// issueToken returns a token that allows everything, and saves it in a file for other commands.
+func (o Options) issueToken() (string, error) {
 	own, err := credentials.Load(o.dir(o.allCores()[0].name))
 	if err != nil {
 		return "", err
 	}
 	now := time.Now().Truncate(time.Second)
 	text, err := token.Sign(&token.Claims{ID: "dev-" + rand.Text(), Subject: "developer", Scope: token.Scope{Admin: true}, Actors: []string{"*"},
-		Cluster: own.Who.Cluster, Issued: now, Expires: now.Add(devTokenLife)}, own.Issuer.Key, rand.Reader)
+		Cluster: own.Who.Cluster, Issued: now, Expires: now.Add(tokenLifetime)}, own.Issuer.Key, rand.Reader)
 	if err == nil {
 		err = disk.WriteFile(o.tokenFile(), []byte(text+"\n"))
 	}
 	return text, err
 }
 
-func (o devOptions) tokenFile() string { return filepath.Join(o.data, "token") }
+func (o Options) tokenFile() string { return filepath.Join(o.Data, "token") }
 
-func (o devOptions) enroll(at devCore, who trust.Identity) error {
-	if err := credentials.Enroll(o.dir(at.name), o.dir(who.Name), who); err != nil {
+func (o Options) enroll(issuer coreSpec, who trust.Identity) error {
+	if err := credentials.Enroll(o.dir(issuer.name), o.dir(who.Name), who); err != nil {
 		return fmt.Errorf("%s joins: %w", who.Name, err)
 	}
 	return nil
 }
 
-// require says which clients need a token.
-func (o devOptions) require(usual string) string {
-	if o.safe {
+// tokenRequirement returns the setting that says which clients need a token.
+func (o Options) tokenRequirement(standard string) string {
+	if o.Secure {
 		return "always"
 	}
-	return usual
+	return standard
 }

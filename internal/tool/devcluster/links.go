@@ -1,4 +1,4 @@
-package main
+package devcluster
 
 import (
 	"context"
@@ -15,33 +15,33 @@ import (
 	"github.com/causeway-sync/causeway/internal/tool/linkproxy"
 )
 
-// devNetwork has the links of causeway dev: one for each edge, and one between the regions.
-type devNetwork struct {
-	mu    sync.Mutex                 // guards what follows
-	links map[string]linkproxy.State // by name, as they were set
-	away  map[string]bool            // by region
-	ways  []devWay
+// network has the links of the cluster: one for each edge, and one between the regions.
+type network struct {
+	mu      sync.Mutex                 // guards the fields below
+	links   map[string]linkproxy.State // by name, as they were set
+	away    map[string]bool            // by region
+	proxies []linkProxy
 }
 
-// devWay is the part of a link that leads to one core node, or to the cloud model.
-type devWay struct {
-	link  string
-	needs []string // the way is down while one of these regions is away
-	proxy *linkproxy.Proxy
+// linkProxy is the part of a link that leads to one core node, or to the cloud model.
+type linkProxy struct {
+	link    string
+	regions []string // the proxy is down while one of these regions is away
+	proxy   *linkproxy.Proxy
 }
 
-// link is the state of a link as people set and read it. Members that
+// Link is the state of a link as clients of the control server set and read it. Members that
 // are absent from a request stay as they are, except that Silent is set together with Up.
-type link struct {
+type Link struct {
 	Up        *bool            `json:"up,omitempty"`
 	Silent    bool             `json:"silent,omitempty"` // the cut leaves connections open, and passes no bytes
 	Latency   *config.Duration `json:"latency,omitempty"`
 	Jitter    *config.Duration `json:"jitter,omitempty"`
-	Bandwidth *config.Bytes    `json:"bandwidth,omitempty"` // a second, for each connection and direction; 0: no limit
+	Bandwidth *config.Bytes    `json:"bandwidth,omitempty"` // bytes a second, for each connection and direction; 0: no limit
 }
 
 // applyTo returns s with the settings of a request.
-func (l link) applyTo(s linkproxy.State) linkproxy.State {
+func (l Link) applyTo(s linkproxy.State) linkproxy.State {
 	if l.Silent {
 		s.Up, s.Hold = true, linkproxy.Both
 	} else if l.Up != nil {
@@ -59,36 +59,39 @@ func (l link) applyTo(s linkproxy.State) linkproxy.State {
 	return s
 }
 
-func newDevNetwork() *devNetwork {
-	return &devNetwork{links: make(map[string]linkproxy.State), away: make(map[string]bool)}
+func newNetwork() *network {
+	return &network{links: make(map[string]linkproxy.State), away: make(map[string]bool)}
 }
 
-// openWay extends a link to an address, and returns the address to dial in its place.
-func (d *devCluster) openWay(ctx context.Context, name, to string, needs ...string) (string, error) {
-	p := linkproxy.New(net.JoinHostPort(devHost, "0"), to, uint64(len(d.parts)))
+// openProxy adds a proxy for an address to a link, and returns the address to dial in its place.
+func (cl *cluster) openProxy(ctx context.Context, name, to string, regions ...string) (string, error) {
+	p := linkproxy.New(net.JoinHostPort(loopback, "0"), to, uint64(len(cl.parts)))
 	if err := p.Listen(ctx); err != nil {
 		return "", err
 	}
-	d.parts = append(d.parts, lifecycle.Part{Name: fmt.Sprintf("link %s to %s", name, to), Run: p.Run})
-	n := d.network
-	n.change(func() { n.links[name], n.ways = p.State(), append(n.ways, devWay{name, needs, p}) })
+	cl.parts = append(cl.parts, lifecycle.Part{Name: fmt.Sprintf("link %s to %s", name, to), Run: p.Run})
+	n := cl.network
+	n.update(func() {
+		n.links[name] = p.State()
+		n.proxies = append(n.proxies, linkProxy{name, regions, p})
+	})
 	return p.Addr(), nil
 }
 
-// change calls do under the lock, and passes the outcome on to the proxies.
-func (n *devNetwork) change(do func()) {
+// update calls change under the lock, and passes the new states on to the proxies.
+func (n *network) update(change func()) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	do()
-	for _, way := range n.ways {
-		s := n.links[way.link]
-		s.Up = s.Up && !slices.ContainsFunc(way.needs, func(region string) bool { return n.away[region] })
-		way.proxy.Set(s)
+	change()
+	for _, p := range n.proxies {
+		s := n.links[p.link]
+		s.Up = s.Up && !slices.ContainsFunc(p.regions, func(region string) bool { return n.away[region] })
+		p.proxy.Set(s)
 	}
 }
 
 // link returns nil if no link has the name.
-func (n *devNetwork) link(name string) *link {
+func (n *network) link(name string) *Link {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	s, ok := n.links[name]
@@ -96,7 +99,7 @@ func (n *devNetwork) link(name string) *link {
 		return nil
 	}
 	silent := s.Hold != linkproxy.Neither
-	l := &link{Up: new(s.Up && !silent), Silent: silent, Latency: new(config.Duration(s.Latency)), Jitter: new(config.Duration(s.Jitter))}
+	l := &Link{Up: new(s.Up && !silent), Silent: silent, Latency: new(config.Duration(s.Latency)), Jitter: new(config.Duration(s.Jitter))}
 	if s.BytesPerSecond > 0 {
 		l.Bandwidth = new(config.Bytes(s.BytesPerSecond))
 	}
@@ -104,8 +107,8 @@ func (n *devNetwork) link(name string) *link {
 }
 
 // restore ends all cuts, delays and limits.
-func (n *devNetwork) restore() {
-	n.change(func() {
+func (n *network) restore() {
+	n.update(func() {
 		clear(n.away)
 		for name := range n.links {
 			n.links[name] = linkproxy.State{Up: true}
@@ -113,13 +116,13 @@ func (n *devNetwork) restore() {
 	})
 }
 
-func (n *devNetwork) setLink(w http.ResponseWriter, r *http.Request) {
+func (n *network) setLink(w http.ResponseWriter, r *http.Request) {
 	name := r.PathValue("link")
 	if n.link(name) == nil {
 		writeProblem(w, http.StatusNotFound, "link_not_found", fmt.Sprintf("there is no edge or link %q here", name))
 		return
 	}
-	var want link
+	var want Link
 	if !readSetting(w, r, &want, `{"up":false} or {"latency":"80ms","jitter":"20ms","bandwidth":"64KB"}`) {
 		return
 	}
@@ -127,33 +130,33 @@ func (n *devNetwork) setLink(w http.ResponseWriter, r *http.Request) {
 		writeProblem(w, http.StatusBadRequest, "malformed_json", `only a cut can be silent: want {"up":false,"silent":true}`)
 		return
 	}
-	n.change(func() { n.links[name] = want.applyTo(n.links[name]) })
+	n.update(func() { n.links[name] = want.applyTo(n.links[name]) })
 	answerJSON(w, http.StatusOK, n.link(name))
 }
 
-// devRegion is a region on the control page.
-type devRegion struct {
+// Region is a region in the [Overview].
+type Region struct {
 	Name string `json:"name"`
 	Up   bool   `json:"up"`
 }
 
-func (n *devNetwork) region(name string) devRegion {
+func (n *network) region(name string) Region {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	return devRegion{name, !n.away[name]}
+	return Region{name, !n.away[name]}
 }
 
 // setRegion cuts the core nodes of a region off from all edges and from the other region, or connects them again.
-func (d *devCluster) setRegion(w http.ResponseWriter, r *http.Request) {
+func (cl *cluster) setRegion(w http.ResponseWriter, r *http.Request) {
 	name := r.PathValue("region")
-	if d.opts.regions == 1 || !slices.Contains(devRegions, name) {
+	if cl.opts.Regions == 1 || !slices.Contains(regionNames, name) {
 		writeProblem(w, http.StatusNotFound, "region_not_found", fmt.Sprintf("there is no region %q here; --regions 2 makes eu and us", name))
 		return
 	}
-	want := struct{ Up bool }{d.network.region(name).Up}
+	want := struct{ Up bool }{cl.network.region(name).Up}
 	if readSetting(w, r, &want, `{"up":false} or {"up":true}`) {
-		d.network.change(func() { d.network.away[name] = !want.Up })
-		answerJSON(w, http.StatusOK, d.network.region(name))
+		cl.network.update(func() { cl.network.away[name] = !want.Up })
+		answerJSON(w, http.StatusOK, cl.network.region(name))
 	}
 }
 
