@@ -1,9 +1,7 @@
 package main
 
 import (
-	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	"net/http/httptest"
 	"net/http/httputil"
@@ -13,12 +11,11 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
-	"github.com/causeway-sync/causeway/client"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/tool/backups"
 )
 
 func backupIn(t *testing.T, file string) string {
@@ -43,12 +40,12 @@ func TestGapsFailBackupAndExport(t *testing.T) {
 		says string
 	}{
 		{[]string{"backup", file + "2", "--partial"}, 0, "warning: the backup is not whole (LEFT OUT"},
-		{[]string{"backup", file}, 1, file + incompleteSuffix},
-		{[]string{"backup", file, "--partial", "--strict"}, 1, file + incompleteSuffix},
+		{[]string{"backup", file}, 1, file + backups.IncompleteSuffix},
+		{[]string{"backup", file, "--partial", "--strict"}, 1, file + backups.IncompleteSuffix},
 		{[]string{"backup", "-"}, 1, "not whole"},
 		{[]string{"export", "--out", file + "3"}, 1, "not whole"},
 		{[]string{"export", "--partial", "--out", file + "3"}, 0, "without file"},
-		{[]string{"backup", file, "--strict", "--since", file + incompleteSuffix}, 2, "would replace"},
+		{[]string{"backup", file, "--strict", "--since", file + backups.IncompleteSuffix}, 2, "would replace"},
 		{[]string{"export", "--strict", "--partial", "--out", file + "3"}, 1, "not whole"},
 	} {
 		if code, _, errs := cli(t, "", append(c.args, "--node", node)...); code != c.code || !strings.Contains(errs, c.says) {
@@ -58,7 +55,7 @@ func TestGapsFailBackupAndExport(t *testing.T) {
 	if backupIn(t, file) != whole {
 		t.Error("the whole backup was replaced")
 	}
-	if out := ok(t, "restore", file+incompleteSuffix); !strings.Contains(out, "LEFT OUT") {
+	if out := ok(t, "restore", file+backups.IncompleteSuffix); !strings.Contains(out, "LEFT OUT") {
 		t.Errorf("the backup that was kept: %s", out)
 	}
 }
@@ -187,21 +184,4 @@ func TestTimerWaitsForANodeThatStarts(t *testing.T) {
 	}
 	runScript(t, dir, bin, startingNode(t, c.CoreURL, tries), fmt.Sprintf("sh %q core %q .", script, t.TempDir()))
 	ok(t, "restore", filepath.Join(dir, "core.backup.gz"))
-}
-
-func TestBackupWaitsOnlyForNotReady(t *testing.T) {
-	t.Parallel()
-	notReady := &client.Problem{Status: http.StatusServiceUnavailable, Code: "not_ready"}
-	for _, c := range []struct {
-		err        error
-		wait, want time.Duration
-	}{{notReady, time.Minute, time.Minute}, {notReady, 0, 0}, {io.ErrUnexpectedEOF, time.Minute, 0}, {nil, time.Minute, 0}} {
-		synctest.Test(t, func(t *testing.T) {
-			began := time.Now()
-			err := whileNotReady(t.Context(), c.wait, io.Discard, func() error { return c.err })
-			if took := time.Since(began); !errors.Is(err, c.err) || took != c.want {
-				t.Errorf("%v with --wait %v: got %v after %v, want it after %v", c.err, c.wait, err, took, c.want)
-			}
-		})
-	}
 }

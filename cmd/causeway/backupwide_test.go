@@ -33,7 +33,7 @@ func writeWide(t *testing.T, dir string, like backup.Head) []byte {
 	return b.Bytes()
 }
 
-func summaryOf(t *testing.T, args ...string) (look looking) {
+func summaryOf(t *testing.T, args ...string) (look backupSummary) {
 	t.Helper()
 	if err := json.Unmarshal([]byte(ok(t, append(args, "--json")...)), &look); err != nil {
 		t.Fatal(err)
@@ -90,7 +90,7 @@ func TestWideBackup(t *testing.T) {
 	}
 
 	ok(t, "backup", wide, "--node", c.CoreURL, "--keep", "0")
-	if left, err := (earlierBackups{name: wide, rotates: true}).numbers(); err != nil || len(left) > 0 {
-		t.Errorf("--keep 0 leaves %v, %v", left, err)
+	if left := earlierNumbers(t, wide); len(left) > 0 {
+		t.Errorf("--keep 0 leaves %v", left)
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/causeway-sync/causeway/internal/store/disk"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 )
 
@@ -66,7 +67,7 @@ func TestAnExportAndItsFilesAreOneResult(t *testing.T) {
 	}
 
 	put("notes.txt")
-	put(partName(fileOf["ann"]))
+	put(disk.PartName(fileOf["ann"]))
 	put(fileOf["bob"])
 	exports("bob", "notes.txt", fileOf["bob"])
 	if got := backupIn(t, filepath.Join(dir, fileOf["bob"])); got != "the passport of bob" {

@@ -78,7 +78,7 @@ func isMissingFile(err error) bool {
 // only the files of the output that is there: of the new one, or after an error those that it had before.
 func (ex *exporter) writeWithFiles(ctx context.Context, name string) error {
 	ex.files = filesBeside(name)
-	if err := writeFile(name, 0o600, func(w io.Writer) error { return ex.write(ctx, w) }); err != nil {
+	if err := disk.WriteOutput(name, 0o600, func(w io.Writer) error { return ex.write(ctx, w) }); err != nil {
 		return errors.Join(err, removeFiles(ex.files, func(id string) bool {
 			wasThere, saved := ex.saved[id]
 			return saved && !wasThere
@@ -99,7 +99,7 @@ func removeFiles(dir string, unwanted func(name string) bool) error {
 	}
 	left := len(entries)
 	for _, e := range entries {
-		id, _, _ := strings.Cut(e.Name(), partSuffix)
+		id, _, _ := strings.Cut(e.Name(), disk.PartSuffix)
 		if protocol.ValidFileID(id) && unwanted(e.Name()) {
 			err = errors.Join(err, os.Remove(filepath.Join(dir, e.Name())))
 			left--
@@ -150,7 +150,7 @@ func (ex *exporter) storeFile(id string, content io.Reader) error {
 	if earlier == id {
 		return os.Chmod(path, 0o600)
 	}
-	return writeFile(path, 0o600, func(w io.Writer) error {
+	return disk.WriteOutput(path, 0o600, func(w io.Writer) error {
 		_, err := io.Copy(w, content)
 		return err
 	})

@@ -18,6 +18,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/format/textfile"
+	"github.com/causeway-sync/causeway/internal/store/disk"
 	"github.com/causeway-sync/causeway/internal/tool/load"
 )
 
@@ -61,7 +62,7 @@ func runLoad(ctx context.Context, args []string, std streams) error {
 		return err
 	}
 	if *out != "" {
-		if err := writeFile(*out, 0o644, report.Page); err != nil {
+		if err := disk.WriteOutput(*out, 0o644, report.Page); err != nil {
 			return err
 		}
 	}

@@ -40,7 +40,7 @@ func clusterKeys(_ context.Context, args []string, std streams) error {
 	if _, err := os.Lstat(files[0]); err == nil { // it may be the only copy of another node's keys
 		return fmt.Errorf("%s: %w", files[0], os.ErrExist)
 	}
-	if err := writeFile(files[0], 0o600, func(w io.Writer) error { return credentials.SaveKeys(*data, w) }); err != nil {
+	if err := disk.WriteOutput(files[0], 0o600, func(w io.Writer) error { return credentials.SaveKeys(*data, w) }); err != nil {
 		return err
 	}
 	_, err = fmt.Fprintf(std.out, "saved the keys of %s%s. Whoever has the file can act as that node: keep it in a safe place\n", own.Who.Name, root)

@@ -297,7 +297,7 @@ func printTrace(w io.Writer, r *sim.Result) error {
 // save creates the named file, and writes v to it.
 func save[T any](name string, write func(io.Writer, T) error, v T) error {
 	if info, err := os.Lstat(name); err != nil || info.Mode().IsRegular() {
-		return disk.Write(partName(name), 0o666, func(w io.Writer) (string, error) { return name, write(w, v) })
+		return disk.Write(disk.PartName(name), 0o666, func(w io.Writer) (string, error) { return name, write(w, v) })
 	}
 	f, err := os.Create(name) // a link or a device, such as /dev/stdout, must not be replaced
 	if err != nil {

@@ -3,8 +3,11 @@ package main
 import (
 	"bytes"
 	"fmt"
+	"os"
 	"strings"
 	"unicode"
+
+	"golang.org/x/term"
 )
 
 // plain keeps text from a conversation or a peer from driving the terminal, and from posing
@@ -54,4 +57,10 @@ func harmless(json []byte) []byte {
 		}
 	}
 	return b.Bytes()
+}
+
+// isTerminal reports whether a standard stream is a terminal.
+func isTerminal(stream any) bool {
+	file, ok := stream.(*os.File)
+	return ok && term.IsTerminal(int(file.Fd()))
 }

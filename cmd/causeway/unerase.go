@@ -20,8 +20,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/excerpt"
-	"github.com/causeway-sync/causeway/internal/store/keyring"
 	"github.com/causeway-sync/causeway/internal/sync/erasure"
+	"github.com/causeway-sync/causeway/internal/tool/backups"
 )
 
 func runUnerase(ctx context.Context, args []string, std streams) (err error) {
@@ -45,24 +45,20 @@ func runUnerase(ctx context.Context, args []string, std streams) (err error) {
 	if u.importer.client, err = u.importOptions.client(); err != nil {
 		return err
 	}
-	source := &backupSource{stdin: std.in}
-	if err := u.checkCluster(ctx, source, rest[1], ring); err != nil {
+	chain := backups.NewChain(backups.ChainOptions{Full: rest[1], Increments: increments, StoreKey: ring, OpenInput: std.openBackupInput})
+	if err := u.checkCluster(ctx, chain); err != nil {
 		return fmt.Errorf("%s: %w", rest[1], err)
 	}
 	found, err := u.ask(ctx, rest[0])
 	if err != nil {
 		return err
 	}
-	files, err := increments.chainOf(source, rest[1], ring)
-	if err != nil {
-		return fmt.Errorf("%s: %w", rest[1], err)
-	}
 	dir, err := os.MkdirTemp("", "causeway-unerase-")
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-	old, stop, err := serveBackup(ctx, files, filepath.Join(dir, "data"), ring)
+	old, stop, err := chain.Serve(ctx, filepath.Join(dir, "data"))
 	if err != nil {
 		return fmt.Errorf("%s: %w", rest[1], err)
 	}
@@ -91,8 +87,8 @@ type unerasing struct {
 }
 
 // checkCluster returns an error for a backup of another cluster. Its sessions may have the same names.
-func (u *unerasing) checkCluster(ctx context.Context, source *backupSource, backup string, ring *keyring.Ring) error {
-	head, err := source.head(backup, ring)
+func (u *unerasing) checkCluster(ctx context.Context, chain *backups.Chain) error {
+	head, err := chain.Head()
 	if err != nil {
 		return err
 	}

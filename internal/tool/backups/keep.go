@@ -1,9 +1,8 @@
-package main
+package backups
 
 import (
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 	"slices"
@@ -14,30 +13,30 @@ import (
 )
 
 // One of these suffixes and a rising number end the name of a replaced backup. A date would let a wrong clock choose what is
-// deleted. There are two, so that a run without --keep leaves the files of --keep alone.
+// deleted. There are two suffixes, so that a run without [Options.Rotate] leaves the files of a run with it alone.
 const (
-	earlierSuffix = ".earlier-"
+	EarlierSuffix = ".earlier-"
 	keptSuffix    = ".kept-"
 )
 
 // earlierBackups are the files that were saved from being replaced. A file is deleted only when newer backups have all that it
 // has, so no number of backups of an emptied node pushes the last good one out.
 type earlierBackups struct {
-	name    string // that the command was given
-	rotates bool   // --keep was given
+	name    string // see [Options.Name]
+	rotates bool   // see [Options.Rotate]
 	keep    uint
 }
 
 func (e earlierBackups) prefix() string {
 	if e.rotates {
-		return e.name + earlierSuffix
+		return e.name + EarlierSuffix
 	}
 	return e.name + keptSuffix
 }
 
 func (e earlierBackups) path(number int) string { return e.prefix() + strconv.Itoa(number) }
 
-// numbers returns those of the existing files, in ascending order.
+// numbers returns the numbers of the existing files, in ascending order.
 func (e earlierBackups) numbers() ([]int, error) {
 	files, err := os.ReadDir(filepath.Dir(e.name))
 	if errors.Is(err, os.ErrPermission) && !e.rotates { // a directory that may only be written keeps all its files
@@ -72,23 +71,24 @@ func (e earlierBackups) save(path string) error {
 }
 
 // prune deletes the oldest files that the backup at newest has made needless. Of the files that can fill one of its gaps, it
-// keeps the latest and names it. It fails if a file has writes that the newest backup lacks.
-func (e earlierBackups) prune(newest string, gaps []string, notes io.Writer) error {
+// keeps and returns the latest. It fails if a file has writes that the newest backup lacks.
+func (e earlierBackups) prune(newest string, gaps []string) ([]Kept, error) {
 	numbers, err := e.numbers()
 	if err != nil {
-		return err
+		return nil, err
 	}
 	var needed []string
+	var fillers []Kept
 	var kept uint
 	var errs []error
 	for _, number := range slices.Backward(numbers) {
-		switch a, err := advantageOf(e.path(number), newest, gaps); {
+		switch a, err := findAdvantage(e.path(number), newest, gaps); {
 		case err != nil:
 			errs = append(errs, err)
 		case a.writes:
 			needed = append(needed, e.path(number))
 		case len(a.fills) > 0:
-			fmt.Fprintf(notes, "causeway: %s is kept, because it may have what the new backup lacks: %s\n", e.path(number), plain(firstOf(a.fills)))
+			fillers = append(fillers, Kept{Path: e.path(number), Fills: a.fills})
 			gaps = slices.DeleteFunc(slices.Clone(gaps), session.Among(a.fills))
 		case kept < e.keep:
 			kept++
@@ -97,21 +97,13 @@ func (e earlierBackups) prune(newest string, gaps []string, notes io.Writer) err
 		}
 	}
 	if len(needed) > 0 {
-		errs = append(errs, lacksWrites(newest, needed...))
+		errs = append(errs, lacksWritesError(newest, needed...))
 	}
-	return errors.Join(errs...)
+	return fillers, errors.Join(errs...)
 }
 
-func lacksWrites(newest string, earlier ...string) error {
+func lacksWritesError(newest string, earlier ...string) error {
 	return fmt.Errorf("the new backup %s lacks writes that these earlier ones have: %s. "+
 		"If the node has lost data, restore the newest one from before the loss; causeway restore FILE shows what a file holds. "+
 		"If the writes are meant to be gone, as after a space has moved, delete those files", newest, strings.Join(earlier, " "))
-}
-
-// firstOf returns the first entry of a list that is not empty, and counts the others.
-func firstOf(list []string) string {
-	if len(list) == 1 {
-		return list[0]
-	}
-	return fmt.Sprintf("%s, and %d more", list[0], len(list)-1)
 }

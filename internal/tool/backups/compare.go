@@ -1,11 +1,10 @@
-package main
+package backups
 
 import (
 	"fmt"
 	"io"
 	"os"
 	"slices"
-	"strings"
 
 	"github.com/causeway-sync/causeway/internal/backup"
 	"github.com/causeway-sync/causeway/internal/session"
@@ -14,27 +13,12 @@ import (
 
 // advantage is what a stored backup has over a newer one.
 type advantage struct {
-	writes   bool     // it has writes that the newer one lacks, or it cannot be read
-	fills    []string // the gaps of the newer one whose content it has, or may have
-	sameGaps bool     // it names every gap of the newer one too
+	writes   bool     // the stored backup has writes that the newer one lacks, or cannot be read
+	fills    []string // the gaps of the newer backup whose content the stored one has, or may have
+	sameGaps bool     // the stored backup names every gap of the newer one too
 }
 
 func (a advantage) isBetter() bool { return a.writes || len(a.fills) > 0 }
-
-// stillReceiving is the gap of a PARTIAL backup.
-const stillReceiving = "what the node was still receiving"
-
-// gaps names what a backup lacks. It leaves out the reasons, which can change from night to night.
-func (l *looking) gaps() (gaps []string) {
-	if l.Partial != "" {
-		gaps = append(gaps, stillReceiving)
-	}
-	for _, note := range l.LeftOut {
-		what, _, _ := strings.Cut(note, ", which ")
-		gaps = append(gaps, what)
-	}
-	return gaps
-}
 
 // holdsData reports whether path is a regular file that is not empty.
 func holdsData(path string) bool {
@@ -42,16 +26,16 @@ func holdsData(path string) bool {
 	return err == nil && info.Mode().IsRegular() && info.Size() > 0
 }
 
-// advantageOf compares the backup at path with a newer one that has some gaps. It reads the whole file only if there are gaps.
+// findAdvantage compares the backup at path with a newer one that has some gaps. It reads the whole file only if there are gaps.
 // Together with an error it returns an advantage, because an unreadable file may be the backup of a later release.
-func advantageOf(path, newer string, gaps []string) (advantage, error) {
+func findAdvantage(path, newer string, gaps []string) (advantage, error) {
 	if !holdsData(path) {
 		return advantage{}, nil
 	}
 	var a advantage
-	included, err := includes(newer, path)
+	included, err := includesWrites(newer, path)
 	if err == nil && len(gaps) > 0 {
-		a, err = fillsOf(path, gaps)
+		a, err = findFills(path, gaps)
 	}
 	if err != nil {
 		return advantage{writes: true}, fmt.Errorf("cannot compare the new backup with %s; move that file away: %w", path, err)
@@ -60,9 +44,9 @@ func advantageOf(path, newer string, gaps []string) (advantage, error) {
 	return a, nil
 }
 
-// includes reports whether the backup in one file has all writes of that in another. An increment does not have those of a
+// includesWrites reports whether the backup in one file has all writes of that in another. An increment does not have those of a
 // full backup, and an edge's backup does not have a core node's list of nodes and revocations.
-func includes(path, other string) (bool, error) {
+func includesWrites(path, other string) (bool, error) {
 	var indexes [2]*backup.Index
 	for i, name := range []string{path, other} {
 		from, file, err := openPacked(name)
@@ -81,9 +65,9 @@ func includes(path, other string) (bool, error) {
 	return indexes[0].Includes(indexes[1])
 }
 
-// fillsOf looks for the content of some gaps in a backup. An encrypted backup does not show its files, so it may fill any gap
+// findFills looks for the content of some gaps in a backup. An encrypted backup does not show its files, so it may fill any gap
 // that it does not name.
-func fillsOf(path string, gaps []string) (a advantage, _ error) {
+func findFills(path string, gaps []string) (a advantage, _ error) {
 	from, file, err := openPacked(path)
 	if err != nil {
 		return a, err
@@ -111,7 +95,7 @@ func fillsOf(path string, gaps []string) (a advantage, _ error) {
 
 // fileSearch notes which of some files a backup has.
 type fileSearch struct {
-	looking
+	summaryTarget
 	found map[string]bool // has a key for each id that is looked for
 }
 

@@ -1,4 +1,4 @@
-package main
+package backups
 
 import (
 	"context"
@@ -15,22 +15,24 @@ import (
 	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/store/inventory"
-	"github.com/causeway-sync/causeway/internal/store/keyring"
 )
 
-// serveBackup restores a backup into a directory, and returns a client that reads it. The node does not run, so it neither
-// expires nor erases anything. Its address has a secret path, which keeps the other users of the machine out.
-func serveBackup(ctx context.Context, files backupChain, dir string, keys *keyring.Ring) (api *client.Client, stop func() error, _ error) {
-	look, err := files.restore(ctx, dir, keys, false, nil)
+// Serve restores the chain into a directory, and returns a client that reads it. The node does not run, so it neither
+// expires nor erases anything. The node's address has a secret path, which keeps the other users of the machine out.
+// The caller calls stop, and then deletes the directory.
+func (c *Chain) Serve(ctx context.Context, dir string) (api *client.Client, stop func() error, _ error) {
+	summary, err := c.Restore(ctx, RestoreOptions{Dir: dir})
 	if err != nil {
 		return nil, nil, err
 	}
 	opts, quiet := store.DefaultOptions(dir), slog.New(slog.DiscardHandler)
-	if look.Role == "core" {
+	if summary.Role == "core" {
 		opts = store.CoreOptions(filepath.Join(dir, inventory.CoreStore))
 	}
-	opts.Keys, opts.Log, opts.ReserveBytes = keys, quiet, 0
-	n, err := node.Open(node.Config{Name: look.Node, Role: node.Standalone{}, Cluster: look.Cluster, Spaces: []string{node.AllSpaces}, Data: dir,
+	opts.Keys = c.opts.StoreKey
+	opts.Log = quiet
+	opts.ReserveBytes = 0
+	n, err := node.Open(node.Config{Name: summary.Node, Role: node.Standalone{}, Cluster: summary.Cluster, Spaces: []string{node.AllSpaces}, Data: dir,
 		Store: opts, Clock: edge.DefaultConfig().Clock, Log: quiet})
 	if err != nil {
 		return nil, nil, err
