@@ -2,24 +2,12 @@ package main
 
 import (
 	"cmp"
-	"context"
-	"errors"
 	"fmt"
 	"io"
 	"strings"
 
-	"github.com/causeway-sync/causeway/client"
 	"github.com/causeway-sync/causeway/internal/session/approvals"
 )
-
-// readApprovals lists the approvals of a session. A node that lacks the route has none to show.
-func readApprovals(ctx context.Context, s *client.Session) ([]approvals.Approval, error) {
-	list, err := s.Approvals(ctx)
-	if p, refused := errors.AsType[*client.Problem](err); refused && p.Code == "not_found" {
-		return nil, nil
-	}
-	return list, err
-}
 
 // printApproval shows an approval with a line for the request, for each decision and for each outcome.
 func printApproval(out io.Writer, a *approvals.Approval) error {

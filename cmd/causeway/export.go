@@ -1,27 +1,18 @@
 package main
 
 import (
-	"bufio"
 	"context"
 	"errors"
 	"fmt"
 	"io"
-	"net/http"
-	"net/url"
-	"strconv"
-	"sync/atomic"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/causeway-sync/causeway/client"
-	"github.com/causeway-sync/causeway/internal/chatfile"
-	"github.com/causeway-sync/causeway/internal/service"
-	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/excerpt"
-	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/internal/tool/exporter"
 )
-
-// exportAhead is how many sessions are read while one is written.
-const exportAhead = 8
 
 func runExport(ctx context.Context, args []string, std streams) error {
 	var node nodeFlags
@@ -31,84 +22,111 @@ func runExport(ctx context.Context, args []string, std streams) error {
 	var gaps gapFlags
 	gaps.bind(fs, "do not wait for sessions and files that the node lacks, and succeed without them")
 	asJSON := fs.Bool("json", false, "print the summary as JSON")
-	ex := &exporter{}
-	fs.StringVar(&ex.label, "label", "", "`KEY=VALUE` export only the sessions with this label, and no other asker's turns")
-	fs.StringVar(&ex.name, "session", "", "`ID` export only this session")
+	var o exporter.Options
+	fs.StringVar(&o.Label, "label", "", "`KEY=VALUE` export only the sessions with this label, and no other asker's turns")
+	fs.StringVar(&o.Session, "session", "", "`ID` export only this session")
 	all := fs.Bool("all-spaces", false, "export from all spaces")
 	fs.Func("from", "`DATE` only messages from this day on (UTC), such as 2030-01-31, or from a time like 2030-01-31T12:00:00Z",
-		dateFlag(&ex.dates.From, 0))
-	fs.Func("until", "`DATE` only messages up to the end of this day, or up to this time", dateFlag(&ex.dates.Until, 24*time.Hour-1))
-	fs.StringVar(&ex.format, "format", formatCauseway,
+		dateFlag(&o.Dates.From, 0))
+	fs.Func("until", "`DATE` only messages up to the end of this day, or up to this time", dateFlag(&o.Dates.Until, 24*time.Hour-1))
+	fs.StringVar(&o.Format, "format", exporter.FormatCauseway,
 		"`causeway|openai|csv|rows` whole sessions; what was said, in OpenAI's chat format; or a row for each message, as CSV or JSON lines")
 	err := parseFlags(fs, args)
 	switch {
 	case err != nil:
 		return err
-	case ex.format != formatCauseway && ex.format != formatOpenAI && !excerpt.IsRowFormat(ex.format):
-		return usagef("export: --format: got %q, want causeway, openai, csv or rows", ex.format)
-	case ex.label != "" && (ex.name != "" || labels{}.set(ex.label) != nil):
+	case o.Format != exporter.FormatCauseway && o.Format != exporter.FormatOpenAI && !excerpt.IsRowFormat(o.Format):
+		return usagef("export: --format: got %q, want causeway, openai, csv or rows", o.Format)
+	case o.Label != "" && (o.Session != "" || labels{}.set(o.Label) != nil):
 		return usagef("export: want either --label KEY=VALUE or --session NAME, or neither")
-	case *all && (ex.name != "" || given(fs, "space")):
+	case *all && (o.Session != "" || given(fs, "space")):
 		return usagef("export: --all-spaces goes without --space and --session")
-	case !ex.dates.Until.IsZero() && ex.dates.Until.Before(ex.dates.From):
+	case !o.Dates.Until.IsZero() && o.Dates.Until.Before(o.Dates.From):
 		return usagef("export: --until is before --from")
 	}
-	if ex.client, err = node.client(); err != nil {
+	if o.Client, err = node.client(); err != nil {
 		return err
 	}
-	ex.hurried.Store(gaps.partial)
-	if ex.once, err = node.client(); err != nil {
+	if o.Once, err = node.client(); err != nil {
 		return err
 	}
-	ex.once.Tries = 1
+	o.Once.Tries = 1
+	o.NoWait = gaps.partial
+	o.OnWait = func() {
+		fmt.Fprintln(std.err, "a part of the space is still on its way from the core or another region: waiting for it (--partial does not)")
+	}
 	if !*all {
-		ex.space, ex.spaceImplied = node.space, !given(fs, "space")
-		pointOutSpace(ctx, ex.once, ex.space, std.err)
+		o.Space = node.space
+		pointOutSpace(ctx, o.Once, o.Space, std.err)
 	}
-	if ex.label != "" && ex.spaceImplied {
-		if err := checkOnlySpace(ctx, ex.client, "export", ex.space, ex.label); err != nil {
+	spaceImplied := !*all && !given(fs, "space")
+	if spaceImplied && o.Label != "" {
+		if err := checkOnlySpace(ctx, o.Client, "export", o.Space, o.Label); err != nil {
 			return err
 		}
 	}
-	summary := std.err
-	begun := time.Now()
-	if ex.name == "" {
-		if err := ex.awaitWhole(ctx, std.err); err != nil {
-			return err
-		}
+	if spaceImplied && o.Label == "" && o.Session == "" {
+		o.CheckEmpty = func(ctx context.Context) error { return checkEmptyDefault(ctx, o.Client, o.Space) }
 	}
+	var result *exporter.Result
+	summary, begun := std.err, time.Now()
 	if *out == "" {
-		err = ex.write(ctx, std.out)
+		result, err = exporter.ToWriter(ctx, o, std.out)
 	} else {
 		summary = std.out
-		err = ex.writeWithFiles(ctx, *out)
+		result, err = exporter.ToFile(ctx, o, *out)
 	}
 	if err != nil {
 		return err
 	}
-	err = ex.report(summary, std.err, begun, *asJSON)
-	if err == nil && !gaps.accepted() && (ex.list.Behind || len(ex.list.NotCovered)+len(ex.away)+len(ex.missing)+ex.left > 0) {
-		return errors.New("the export is not whole; --partial accepts that")
-	}
-	return err
-}
-
-// report names what was left out, and prints the summary.
-func (ex *exporter) report(summary, warnings io.Writer, begun time.Time, asJSON bool) error {
-	if err := ex.reportSelection(warnings); err != nil {
+	if err := reportExport(summary, std.err, result, time.Since(begun), *asJSON); err != nil {
 		return err
 	}
-	for _, id := range ex.away {
+	if !result.IsWhole() && !gaps.accepted() {
+		return errors.New("the export is not whole; --partial accepts that")
+	}
+	return nil
+}
+
+// dateFlag reads a time, or a day in UTC. A day stands for its beginning plus inDay.
+func dateFlag(into *time.Time, inDay time.Duration) func(string) error {
+	return func(text string) error {
+		day, err := time.Parse(time.DateOnly, text)
+		if err == nil {
+			*into = day.Add(inDay)
+		} else if into.UnmarshalText([]byte(text)) != nil {
+			return errors.New("want a day like 2030-01-31, or a time like 2030-01-31T12:00:00Z")
+		}
+		return nil
+	}
+}
+
+// checkEmptyDefault is for an export that names no space, and has found nothing. It fails if the node has other spaces.
+func checkEmptyDefault(ctx context.Context, api *client.Client, space string) error {
+	spaces, err := spacesOf(ctx, api)
+	others := slices.DeleteFunc(spaces, func(name string) bool { return name == space })
+	if err != nil || len(others) == 0 {
+		return err
+	}
+	return usagef("export: the space %s has nothing to export, but the node has %s%s\n%s", space,
+		plural(len(others), "other space"), someOf(others, len(others)), nameSpaces)
+}
+
+// reportExport names what was left out, and prints the summary.
+func reportExport(summary, warnings io.Writer, r *exporter.Result, took time.Duration, asJSON bool) error {
+	if err := warnOfExportSelection(warnings, r); err != nil {
+		return err
+	}
+	for _, id := range r.AwaySessions {
 		fmt.Fprintf(warnings, "session %s is not in the output: the node could not fetch its older messages or large values from the core\n", id)
 	}
-	for _, f := range ex.missing {
+	for _, f := range r.MissingFiles {
 		fmt.Fprintf(warnings, "session %s is in the output without file %s: the node could not get the file\n", f.Session, f.ID)
 	}
-	if ex.left > 0 {
-		fmt.Fprintf(warnings, "the output lacks %s: only --out writes files, in a directory beside the output\n", plural(ex.left, "attachment"))
+	if r.SkippedFiles > 0 {
+		fmt.Fprintf(warnings, "the output lacks %s: only --out writes files, in a directory beside the output\n", plural(r.SkippedFiles, "attachment"))
 	}
-	s := importSummary{Conversations: ex.conversations, Turns: ex.turns, Seconds: time.Since(begun).Seconds()}
-	s.MissingFiles = int64(len(ex.missing))
+	s := importSummary{Conversations: r.Conversations, Turns: r.Turns, Seconds: took.Seconds(), MissingFiles: int64(len(r.MissingFiles))}
 	s.TurnsPerS = float64(s.Turns) / max(s.Seconds, 1e-9)
 	if asJSON {
 		return printJSON(summary, s)
@@ -118,261 +136,31 @@ func (ex *exporter) report(summary, warnings io.Writer, begun time.Time, asJSON 
 	return err
 }
 
-// exporter writes sessions, sorted by space and id.
-type exporter struct {
-	client       *client.Client
-	once         *client.Client // tries a call once
-	format       string
-	space        string // empty: all
-	spaceImplied bool   // no flag has chosen the space
-	label, name  string // select sessions; empty: all
-	dates        excerpt.Range
-	withheld     []string // see [service.ExportList]
-
-	list                 service.ExportList // the first page, which says what the export may lack
-	hurried              atomic.Bool        // the export does not wait for what the node lacks
-	away                 []string           // sessions that are left out, because their history is away
-	missing              []protocol.File    // attachments and large values that the node could not get
-	files                string             // directory for files; empty: they are left out
-	left                 int                // files that were
-	saved                map[string]bool    // the files of this export; true if an earlier one had left the file
-	shared, expired      int                // sessions with the label
-	conversations, turns int64
-}
-
-// fetched is one session read, or why not.
-type fetched struct {
-	chatfile.Conversation
-	entry excerpt.Entry
-	chat  *chatfile.Chat // in OpenAI's format; Conversation then has only the id
-	rows  []excerpt.Row  // in a flat format
-	gone  bool           // erased or expired since it was listed, or nothing for the format
-	away  bool           // left out, since its history is; err says more
-	err   error
-}
-
-// line returns the session with the files that it names, and its number of messages.
-func (f *fetched) line() (line any, turns int) {
-	switch {
-	case f.chat != nil:
-		return f.chat, len(f.chat.Messages)
-	case f.rows != nil:
-		return &f.Conversation, len(f.rows)
+// warnOfExportSelection names what the list of sessions may lack, and what an export by a label has left out on purpose.
+func warnOfExportSelection(warnings io.Writer, r *exporter.Result) error {
+	if r.Behind {
+		fmt.Fprintln(warnings, "sessions or messages may not be in the output: the node has not got all of the space from the core or another region")
 	}
-	return &f.Conversation, len(f.Turns)
-}
-
-// print writes a session in the format of the export.
-func (ex *exporter) print(ctx context.Context, w io.Writer, f *fetched) error {
-	line, turns := f.line()
-	if err := ex.addFiles(ctx, f.entry.Space, &f.Conversation, line); err != nil {
-		return err
+	if r.Shared > 0 {
+		fmt.Fprintf(warnings, "the output has only the person's turns of %s\n", plural(r.Shared, "shared session"))
 	}
-	ex.conversations++
-	ex.turns += int64(turns)
-	if f.entry.Shared {
-		ex.shared++
+	if r.Expired > 0 {
+		fmt.Fprintf(warnings, "the output lacks %s with the label, which only an erasure reaches\n", plural(r.Expired, "expired session"))
 	}
-	if f.rows == nil {
-		return printJSON(w, line)
+	for _, name := range r.Withheld {
+		fmt.Fprintf(warnings, "the output lacks the session %s, which has other people's words too: review it by hand\n", name)
 	}
-	lines, err := excerpt.EncodeRows(ex.format, f.rows)
-	if err == nil {
-		_, err = w.Write(lines)
-	}
-	return err
-}
-
-func (ex *exporter) write(ctx context.Context, w io.Writer) error {
-	ctx, cancel := context.WithCancel(ctx)
-	results, wait := ex.readAhead(ctx)
-	defer wait()
-	defer cancel()
-	buffered := bufio.NewWriterSize(w, 64<<10)
-	if _, err := buffered.WriteString(excerpt.RowHeader(ex.format)); err != nil {
-		return err
-	}
-	for slot := range results {
-		c := <-slot
-		if c.away {
-			ex.away = append(ex.away, c.ID)
-		} else if c.err != nil {
-			return c.err
+	var away []string
+	for _, site := range r.Away {
+		note := []string{site.Node}
+		if site.Site != "" {
+			note = append(note, "at "+site.Site)
 		}
-		if c.gone || c.away {
-			continue
+		note = append(note, "may hold more")
+		if !site.Contact.IsZero() {
+			note = append(note, "(last heard "+site.Contact.Format(time.RFC3339)+")")
 		}
-		if err := ex.print(ctx, buffered, &c); err != nil {
-			return err
-		}
+		away = append(away, strings.Join(note, " "))
 	}
-	if ctx.Err() != nil { // the list of sessions may have been cut off
-		return context.Cause(ctx)
-	}
-	if ex.conversations+int64(len(ex.away)) == 0 && ex.spaceImplied && ex.label+ex.name == "" {
-		if err := ex.checkEmptyDefault(ctx); err != nil {
-			return err
-		}
-	}
-	return buffered.Flush()
-}
-
-// readAhead reads sessions a few at a time and gives them in the order of their names, in
-// which none moves while somebody writes. wait returns when every reader has ended.
-func (ex *exporter) readAhead(ctx context.Context) (results <-chan chan fetched, wait func()) {
-	queue := make(chan chan fetched, exportAhead) // closed by the goroutine below
-	ended := make(chan struct{})
-	go func() {
-		defer close(ended)
-		defer close(queue)
-		for entry, err := range ex.selected(ctx) {
-			slot := make(chan fetched, 1)
-			select {
-			case queue <- slot:
-			case <-ctx.Done():
-				return
-			}
-			if err != nil {
-				slot <- fetched{err: err}
-				return
-			}
-			go func() { slot <- ex.fetch(ctx, entry) }()
-		}
-	}()
-	return queue, func() {
-		for slot := range queue {
-			<-slot
-		}
-		<-ended
-	}
-}
-
-func (ex *exporter) fetch(ctx context.Context, entry excerpt.Entry) fetched {
-	read := ex.fetchCopy
-	if ex.format == formatOpenAI {
-		read = ex.fetchChat
-	}
-	f, err := read(ctx, entry)
-	if err != nil {
-		return ex.failed(entry.ID, err)
-	}
-	f.entry = entry
-	return f
-}
-
-// failed decides what becomes of a session that could not be read. After one session whose history is away, the export
-// cannot be whole, so it does not wait for the others.
-func (ex *exporter) failed(id string, err error) fetched {
-	if isGone(err) {
-		return fetched{gone: true}
-	}
-	if isAway(err) {
-		ex.hurried.Store(true)
-	}
-	return fetched{Conversation: chatfile.Conversation{ID: id}, away: isAway(err), err: fmt.Errorf("session %s: %w", id, err)}
-}
-
-// fetchCopy reads a session for the formats that are made from its copy.
-func (ex *exporter) fetchCopy(ctx context.Context, entry excerpt.Entry) (f fetched, _ error) {
-	whole, err := ex.readCopy(ctx, entry)
-	if err != nil {
-		return f, err
-	}
-	if excerpt.IsRowFormat(ex.format) {
-		f.rows = excerpt.RowsOf(entry.Space, &whole, ex.dates)
-		if len(f.rows) == 0 || service.HoldsOwnState(entry.ID, whole.Session.Labels) {
-			return fetched{gone: true}, nil
-		}
-	}
-	if !ex.dates.Cut(&whole, entry.Shared) {
-		return fetched{gone: true}, nil
-	}
-	if f.Conversation, err = chatfile.FromCopy(&whole); err != nil || f.rows != nil {
-		return f, err
-	}
-	if ex.space == "" {
-		f.Space = entry.Space
-	}
-	f.Texts, err = ex.texts(ctx, entry, whole.Session.Texts)
-	return f, err
-}
-
-// readCopy reads a session part by part.
-func (ex *exporter) readCopy(ctx context.Context, entry excerpt.Entry) (whole session.Copy, _ error) {
-	query := url.Values{}
-	if ex.label != "" {
-		query.Set("label", ex.label)
-	}
-	if entry.Shared { // the node goes through a shared session for each part
-		query.Set("limit", strconv.Itoa(service.MaxPage))
-	}
-	if excerpt.IsRowFormat(ex.format) {
-		query.Set("origins", "true")
-	}
-	for {
-		part, err := ex.part(ctx, client.Path(entry.Space, entry.ID, "/copy?"), query)
-		if err != nil {
-			return whole, err
-		}
-		whole.Append(&part)
-		if part.Next == "" {
-			return whole, nil
-		}
-		query.Set("after", part.Next)
-	}
-}
-
-// part reads a part of a session. A hurried export does not wait for history: each of thousands of sessions would take
-// seconds.
-func (ex *exporter) part(ctx context.Context, path string, query url.Values) (part session.Copy, err error) {
-	query.Set("missing", "mark")
-	call := client.Call{Method: http.MethodGet, Path: path + query.Encode()}
-	if ex.hurried.Load() {
-		if err = ex.once.Do(ctx, call, &part); err == nil || isAway(err) {
-			return part, err
-		}
-	}
-	begun := time.Now()
-	if err = ex.client.Do(ctx, call, &part); err != nil || len(part.MissingFiles) == 0 || !ex.worthWaiting(begun) {
-		return part, err
-	}
-	var whole session.Copy
-	query.Set("missing", "fail")
-	call.Path = path + query.Encode()
-	if err = ex.client.Do(ctx, call, &whole); client.IsCode(err, "file_away") {
-		return part, nil
-	}
-	return whole, err
-}
-
-// worthWaiting reports whether to ask again for a file that a request has not brought. A node answers soon if no other
-// node gives it the file. A long request means that the file is coming over a thin link.
-func (ex *exporter) worthWaiting(asked time.Time) bool {
-	return !ex.hurried.Load() && time.Since(asked) > 3*time.Second
-}
-
-func isAway(err error) bool { return client.IsCode(err, "history_away", "file_away") }
-
-func isGone(err error) bool {
-	p, ok := errors.AsType[*client.Problem](err)
-	return ok && (p.Status == http.StatusGone || p.Status == http.StatusNotFound)
-}
-
-// texts reads the texts of a session that hold anything.
-func (ex *exporter) texts(ctx context.Context, entry excerpt.Entry, names []string) (map[string]string, error) {
-	var all map[string]string
-	for _, name := range names {
-		t, err := ex.client.Session(entry.Space, entry.ID).Text(ctx, name)
-		if err != nil {
-			return nil, fmt.Errorf("text %s: %w", name, err)
-		}
-		if t.Text == "" {
-			continue
-		}
-		if all == nil {
-			all = map[string]string{}
-		}
-		all[name] = t.Text
-	}
-	return all, nil
+	return errors.Join(printNotes(warnings, "AWAY", away), printNotes(warnings, "NOT COVERED", r.NotCovered))
 }

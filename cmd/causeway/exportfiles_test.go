@@ -13,6 +13,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/store/disk"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/tool/exporter"
 )
 
 // refusing returns the address of a proxy that refuses the calls whose path contains a word.
@@ -37,7 +38,7 @@ func refusing(t *testing.T, node, word string) string {
 func TestAnExportAndItsFilesAreOneResult(t *testing.T) {
 	t.Parallel()
 	node, out := aloneEdge(t), filepath.Join(t.TempDir(), "request.jsonl")
-	dir, fileOf := filesBeside(out), map[string]string{}
+	dir, fileOf := exporter.FilesDir(out), map[string]string{}
 	for _, id := range []string{"ann", "bob"} {
 		ok(t, "session", "create", id, "--node", node)
 		e2etest.Attach(t, node, id, "the passport of "+id)

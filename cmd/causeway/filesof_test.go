@@ -16,6 +16,7 @@ import (
 	"github.com/causeway-sync/causeway/edge"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 	"github.com/causeway-sync/causeway/internal/testing/nodetest"
+	"github.com/causeway-sync/causeway/internal/tool/exporter"
 )
 
 // aloneEdge runs an edge without a core, and gives its address.
@@ -69,7 +70,7 @@ func TestExportWithFiles(t *testing.T) {
 			t.Fatalf("%v: exit code %d: %s%s", args, code, out.String(), said.String())
 		}
 	}
-	for name, want := range map[string]os.FileMode{file: 0o600, filesBeside(file): 0o700, filepath.Join(filesBeside(file), f.ID): 0o600} {
+	for name, want := range map[string]os.FileMode{file: 0o600, exporter.FilesDir(file): 0o700, filepath.Join(exporter.FilesDir(file), f.ID): 0o600} {
 		info, err := os.Stat(name)
 		if err != nil {
 			t.Fatal(err)

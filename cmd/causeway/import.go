@@ -25,6 +25,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/format/large"
 	"github.com/causeway-sync/causeway/internal/format/rawjson"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/tool/exporter"
 )
 
 type importOptions struct {
@@ -337,13 +338,13 @@ func (im *importer) document(ctx context.Context, j *job) error {
 	}
 	var absent []string
 	if err == nil {
-		absent, err = im.upload(ctx, &c, beside, filesBeside(j.name))
+		absent, err = im.upload(ctx, &c, beside, exporter.FilesDir(j.name))
 	}
 	if err == nil && grown {
 		err = im.checkBranch(ctx, &c)
 	}
 	if err == nil {
-		err = im.checkGaps(&c, absent, filesBeside(j.name))
+		err = im.checkGaps(&c, absent, exporter.FilesDir(j.name))
 	}
 	if err != nil && c.ID != "" {
 		return fmt.Errorf("conversation %s: %w", c.ID, err)

@@ -5,7 +5,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"maps"
+	"net/http"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -15,6 +17,8 @@ import (
 
 	"github.com/causeway-sync/causeway/client"
 	"github.com/causeway-sync/causeway/internal/chatfile"
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/tool/exporter"
 )
 
 // attachments are the files that ChatGPT's export has beside conversations.json. The directory is
@@ -59,7 +63,7 @@ func (a *attachments) finder(found map[string]string) chatfile.FindFile {
 		if err != nil || paths[name] == "" {
 			return "", err
 		}
-		id, err := fileIDOf(paths[name])
+		id, err := exporter.FileIDOf(paths[name])
 		if err != nil {
 			return "", err
 		}
@@ -86,4 +90,77 @@ func putAttachments(ctx context.Context, s *client.Session, embedded map[string]
 		}
 	}
 	return nil
+}
+
+// filesToUpload returns the files that a conversation names and the node lacks. A repeated upload would outlast the removal
+// of its message.
+func (im *importer) filesToUpload(ctx context.Context, c *chatfile.Conversation) ([]string, error) {
+	ids, _, err := exporter.FilesIn(*c)
+	if len(ids) == 0 || err != nil {
+		return nil, err
+	}
+	var stored struct{ Files []client.File }
+	if err := im.client.Do(ctx, client.Call{Method: http.MethodGet, Path: client.Path(im.space, c.ID, "/files")}, &stored); err != nil {
+		return nil, fmt.Errorf("list files: %w", err)
+	}
+	has := map[string]bool{}
+	for _, f := range stored.Files {
+		has[f.ID] = true
+	}
+	return slices.DeleteFunc(ids, func(id string) bool { return has[id] }), nil
+}
+
+// gapError says that a conversation was stored without something that its file should have had. --partial accepts that.
+type gapError struct{ error }
+
+func isGap(err error) bool {
+	_, ok := errors.AsType[gapError](err)
+	return ok
+}
+
+// checkGaps returns a [gapError] if a stored conversation lacks files, or text that could not be read. absent are the files
+// that neither the node nor the directory had. One that only a text names is no gap.
+func (im *importer) checkGaps(c *chatfile.Conversation, absent []string, dir string) error {
+	lacks := slices.Clone(c.Lacks)
+	if len(absent) > 0 {
+		_, parts, err := exporter.FilesIn(*c)
+		if err != nil {
+			return err
+		}
+		isAbsent := session.Among(absent)
+		lacks = append(lacks, slices.DeleteFunc(parts, func(id string) bool { return !isAbsent(id) })...)
+	}
+	slices.Sort(lacks)
+	lacks = slices.Compact(lacks)
+	im.missingFiles.Add(int64(c.MissingFiles + len(lacks)))
+	err := c.Incomplete()
+	if len(lacks) > 0 {
+		err = errors.Join(err, fmt.Errorf("imported without files that are not in %s: %s", dir, strings.Join(lacks, ", ")))
+	}
+	if err != nil {
+		return gapError{err}
+	}
+	return nil
+}
+
+// putFiles stores the files of a conversation. It returns those that are not in the directory.
+func putFiles(ctx context.Context, s *client.Session, dir string, ids []string) (absent []string, _ error) {
+	for _, id := range ids {
+		content, err := os.Open(filepath.Join(dir, id))
+		if errors.Is(err, fs.ErrNotExist) {
+			absent = append(absent, id)
+			continue
+		}
+		if err != nil {
+			return nil, err
+		}
+		f, err := s.PutFile(ctx, content)
+		if err = errors.Join(err, content.Close()); err != nil {
+			return nil, fmt.Errorf("file %s: %w", id, err)
+		}
+		if f.ID != id {
+			return nil, fmt.Errorf("file %s in %s is damaged: it has the hash of %s", id, dir, f.ID)
+		}
+	}
+	return absent, nil
 }

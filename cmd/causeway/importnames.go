@@ -10,6 +10,7 @@ import (
 	"github.com/causeway-sync/causeway/client"
 	"github.com/causeway-sync/causeway/internal/chatfile"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/tool/exporter"
 )
 
 // An export can have several sessions of one name. The earlier ones have exact names, and the present one has the plain name.
@@ -57,7 +58,7 @@ func (im *importer) nextSession(ctx context.Context, id string) (string, error) 
 		next := session.SessionOf(name, generation+1)
 		if _, err := im.client.Session(im.space, next).Document(ctx); client.IsCode(err, "session_not_found") {
 			return next, nil
-		} else if err != nil && !isGone(err) {
+		} else if err != nil && !exporter.IsGone(err) {
 			return id, err
 		}
 	}

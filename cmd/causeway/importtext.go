@@ -12,13 +12,14 @@ import (
 	"github.com/causeway-sync/causeway/internal/chatfile"
 	"github.com/causeway-sync/causeway/internal/format/rawjson"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/tool/exporter"
 )
 
 // text writes a text of a conversation. One that is here is changed only if the file says
 // that its text is younger, or goes on where it ends.
 func (im *importer) text(ctx context.Context, c *chatfile.Conversation, name string) error {
 	here, err := im.client.Session(im.space, c.ID).Text(ctx, name)
-	if err != nil && !isGone(err) {
+	if err != nil && !exporter.IsGone(err) {
 		return err
 	}
 	want, listed := c.Texts[name]

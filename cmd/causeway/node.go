@@ -75,11 +75,11 @@ func apiGet(ctx context.Context, c *client.Client, path string, answer any) erro
 
 // printJSON writes v as one line of JSON, as it is for programs.
 func printJSON(w io.Writer, v any) error {
-	b, err := rawjson.Marshal(v)
+	line, err := rawjson.MarshalLine(v)
 	if err != nil {
 		return err
 	}
-	_, err = w.Write(append(harmless(b), '\n'))
+	_, err = w.Write(line)
 	return err
 }
 

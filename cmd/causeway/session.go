@@ -18,6 +18,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/approvals"
+	"github.com/causeway-sync/causeway/internal/tool/exporter"
 )
 
 // writeFlags are the flags of commands that write.
@@ -347,7 +348,7 @@ func sessionGet(ctx context.Context, args []string, std streams) error {
 		}
 		shown.Messages = append(shown.Messages, m)
 	}
-	if shown.Approvals, err = readApprovals(ctx, s); err != nil {
+	if shown.Approvals, err = exporter.ReadApprovals(ctx, s); err != nil {
 		return err
 	}
 	if *asJSON {

@@ -16,6 +16,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/said"
+	"github.com/causeway-sync/causeway/internal/tool/exporter"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -205,7 +206,7 @@ func (t *tail) lastMessages(ctx context.Context, n int) (list []session.Message,
 	}
 	for query := (url.Values{"tail": {"true"}, "missing": {"mark"}}); n > 0; {
 		query.Set("limit", strconv.Itoa(n))
-		page, err := readMessages(ctx, t.client, t.Space, t.ID, query)
+		page, err := exporter.ReadMessages(ctx, t.client, t.Space, t.ID, query)
 		if err != nil {
 			return nil, err
 		}
@@ -219,25 +220,14 @@ func (t *tail) lastMessages(ctx context.Context, n int) (list []session.Message,
 	return list, nil
 }
 
-// messagePage is a page of a session's messages.
-type messagePage struct {
-	Messages []session.Message `json:"messages"`
-	Next     string            `json:"next"`
-}
-
-func readMessages(ctx context.Context, c *client.Client, space, id string, query url.Values) (page messagePage, err error) {
-	err = apiGet(ctx, c, client.Path(space, id, "/messages?"+query.Encode()), &page)
-	return page, err
-}
-
 // answerOf looks up where a new message of the OpenAI endpoint came from. Its closing message was stored with it, but
 // is a later change.
 func (t *tail) answerOf(ctx context.Context, m *session.Message) (*said.Answer, error) {
 	if t.asJSON || m.Role != modelapi.Assistant || said.Hidden(m.ID) || !modelapi.ViaEndpoint(m.Metadata) {
 		return nil, nil
 	}
-	page, err := readMessages(ctx, t.client, t.Space, t.ID, url.Values{"after": {m.ID}, "missing": {"mark"}})
-	if isGone(err) { // a later change tells of the removal
+	page, err := exporter.ReadMessages(ctx, t.client, t.Space, t.ID, url.Values{"after": {m.ID}, "missing": {"mark"}})
+	if exporter.IsGone(err) { // a later change tells of the removal
 		return nil, nil
 	}
 	return said.Answers(page.Messages)[m.ID], err

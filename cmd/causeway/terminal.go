@@ -1,8 +1,6 @@
 package main
 
 import (
-	"bytes"
-	"fmt"
 	"os"
 	"strings"
 	"unicode"
@@ -40,23 +38,6 @@ func paragraphs(s string) string {
 		lines[i] = plain(strings.ReplaceAll(line, "\t", "    "))
 	}
 	return strings.Join(lines, "\n    ")
-}
-
-// harmless writes the control characters that JSON allows in strings as escapes.
-func harmless(json []byte) []byte {
-	control := func(r rune) bool { return 0x7f <= r && r < 0xa0 }
-	if !bytes.ContainsFunc(json, control) {
-		return json
-	}
-	var b bytes.Buffer
-	for _, r := range string(json) {
-		if control(r) {
-			fmt.Fprintf(&b, `\u%04x`, r)
-		} else {
-			b.WriteRune(r)
-		}
-	}
-	return b.Bytes()
 }
 
 // isTerminal reports whether a standard stream is a terminal.

@@ -19,9 +19,9 @@ import (
 	"github.com/causeway-sync/causeway/internal/format/rawjson"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/session/excerpt"
 	"github.com/causeway-sync/causeway/internal/sync/erasure"
 	"github.com/causeway-sync/causeway/internal/tool/backups"
+	"github.com/causeway-sync/causeway/internal/tool/exporter"
 )
 
 func runUnerase(ctx context.Context, args []string, std streams) (err error) {
@@ -63,7 +63,10 @@ func runUnerase(ctx context.Context, args []string, std streams) (err error) {
 		return fmt.Errorf("%s: %w", rest[1], err)
 	}
 	defer func() { err = errors.Join(err, stop()) }()
-	u.std, u.old = std, exporter{client: old, once: old, files: filepath.Join(dir, "files")}
+	u.std = std
+	u.backupAPI = old
+	u.filesDir = filepath.Join(dir, "files")
+	u.backupReader = exporter.NewReader(old, u.filesDir)
 	for _, space := range slices.Sorted(maps.Keys(found)) {
 		if err := u.inSpace(ctx, space, found[space]); err != nil {
 			return err
@@ -79,7 +82,9 @@ func runUnerase(ctx context.Context, args []string, std streams) (err error) {
 // unerasing copies sessions from a backup into the cluster.
 type unerasing struct {
 	importer
-	old              exporter
+	backupAPI        *client.Client // reads the restored backup
+	backupReader     *exporter.Reader
+	filesDir         string // has the files that backupReader has saved
 	std              streams
 	merge, repeated  bool
 	restored, failed int
@@ -140,7 +145,8 @@ func (u *unerasing) undoing(ctx context.Context, space, id string) (undoing serv
 var errOtherRequest = errors.New("stays erased, because another request covers it")
 
 func (u *unerasing) inSpace(ctx context.Context, space string, undoing *service.Undoing) error {
-	u.space, u.old.space, u.erasedAgain = space, space, map[string]bool{}
+	u.space = space
+	u.erasedAgain = map[string]bool{}
 	for _, id := range undoing.Again {
 		again, err := u.undoing(ctx, space, id)
 		if err != nil {
@@ -176,8 +182,8 @@ func (u *unerasing) inSpace(ctx context.Context, space string, undoing *service.
 
 // restore writes an erased session as the next session of its name.
 func (u *unerasing) restore(ctx context.Context, exact string, erasedLabels map[string]time.Time) error {
-	doc, err := u.old.client.Session(u.space, exact).Document(ctx)
-	if isGone(err) {
+	doc, err := u.backupAPI.Session(u.space, exact).Document(ctx)
+	if exporter.IsGone(err) {
 		return errors.New("the backup does not have the session")
 	} else if err != nil {
 		return err
@@ -187,16 +193,11 @@ func (u *unerasing) restore(ctx context.Context, exact string, erasedLabels map[
 			return errOtherRequest
 		}
 	}
-	read, err := u.old.fetchCopy(ctx, excerpt.Entry{Space: u.space, ID: exact})
+	c, err := u.backupReader.Read(ctx, u.space, exact)
 	if err != nil {
-		return fmt.Errorf("session %s: %w", exact, err)
-	}
-	c := &read.Conversation
-	name, generation := session.NameOf(exact)
-	c.ID = exact
-	if err := u.old.addFiles(ctx, u.space, c, c); err != nil {
 		return err
 	}
+	name, generation := session.NameOf(exact)
 	for u.erasedAgain[session.SessionOf(name, generation+1)] {
 		generation++
 	}
@@ -218,7 +219,7 @@ func (u *unerasing) restore(ctx context.Context, exact string, erasedLabels map[
 	}
 	ids, err := u.filesToUpload(ctx, c)
 	if err == nil {
-		_, err = putFiles(ctx, u.importer.client.Session(u.space, c.ID), u.old.files, ids)
+		_, err = putFiles(ctx, u.importer.client.Session(u.space, c.ID), u.filesDir, ids)
 	}
 	if err == nil && len(c.Lacks) > 0 {
 		err = fmt.Errorf("restored without %s that the backup lacks", plural(len(c.Lacks), "file"))

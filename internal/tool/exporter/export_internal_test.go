@@ -1,4 +1,4 @@
-package main
+package exporter
 
 import (
 	"context"
@@ -12,7 +12,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/api/httpapi/httpapitest"
 )
 
-// TestInterruptedExportFails: a list of sessions that was cut off does not pass for all of them.
+// A list of sessions that was cut off must not count as the whole list.
 func TestInterruptedExportFails(t *testing.T) {
 	t.Parallel()
 	node := httptest.NewServer(httpapi.Handler(&httpapitest.Service{}, nil))
@@ -24,8 +24,8 @@ func TestInterruptedExportFails(t *testing.T) {
 	ctx, interrupt := context.WithCancel(t.Context())
 	interrupt()
 	for range 64 { // the reader of the list notices the end in one of two ways, by chance
-		ex := exporter{client: c, space: "default"}
-		ex.list.Next = "more"
+		ex := exporter{opts: Options{Client: c, Space: "default"}}
+		ex.firstPage.Next = "more"
 		if err := ex.write(ctx, io.Discard); !errors.Is(err, context.Canceled) {
 			t.Fatalf("error %v, want the interruption", err)
 		}
