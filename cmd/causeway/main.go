@@ -1,6 +1,7 @@
 // Command causeway keeps sessions of conversations at the edge and syncs them
 // with a core cluster. This package is the only place that knows arguments,
-// files, signals and exit codes; commands.go lists the commands.
+// signals, the terminal and exit codes; commands.go lists the commands. The
+// programs behind dev, backup, import and export are in internal/tool.
 package main
 
 import (

@@ -14,6 +14,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/format/large"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/tool/importer"
 )
 
 func TestAnExportNamesMissingFilesAndCanBeImported(t *testing.T) {
@@ -41,7 +42,7 @@ func TestAnExportNamesMissingFilesAndCanBeImported(t *testing.T) {
 		exits(0, "import", "--json", "--node", node, file, "--partial")
 	}
 	arrive()
-	for node, want := range map[string]string{to: notExported, from: e2etest.LargePage()} {
+	for node, want := range map[string]string{to: importer.NotExported, from: e2etest.LargePage()} {
 		for _, read := range []string{"/ann", "/ann/messages"} {
 			if got := e2etest.Page(t, node+e2etest.Sessions+read); !strings.Contains(got, want) {
 				t.Errorf("%s has %.300s, want %.60s", read, got, want)

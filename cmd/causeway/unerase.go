@@ -22,13 +22,15 @@ import (
 	"github.com/causeway-sync/causeway/internal/sync/erasure"
 	"github.com/causeway-sync/causeway/internal/tool/backups"
 	"github.com/causeway-sync/causeway/internal/tool/exporter"
+	"github.com/causeway-sync/causeway/internal/tool/importer"
 )
 
 func runUnerase(ctx context.Context, args []string, std streams) (err error) {
 	var u unerasing
+	var node nodeFlags
 	var storeKey storeKeyFlags
 	fs := newFlags("unerase")
-	u.bindSpace(fs)
+	node.bindSpace(fs)
 	storeKey.bind(fs)
 	var increments incrementFlags
 	increments.bind(fs)
@@ -42,14 +44,14 @@ func runUnerase(ctx context.Context, args []string, std streams) (err error) {
 	if err != nil {
 		return err
 	}
-	if u.importer.client, err = u.importOptions.client(); err != nil {
+	if u.api, err = node.client(); err != nil {
 		return err
 	}
 	chain := backups.NewChain(backups.ChainOptions{Full: rest[1], Increments: increments, StoreKey: ring, OpenInput: std.openBackupInput})
 	if err := u.checkCluster(ctx, chain); err != nil {
 		return fmt.Errorf("%s: %w", rest[1], err)
 	}
-	found, err := u.ask(ctx, rest[0])
+	found, err := u.ask(ctx, node.space, rest[0])
 	if err != nil {
 		return err
 	}
@@ -71,8 +73,9 @@ func runUnerase(ctx context.Context, args []string, std streams) (err error) {
 		if err := u.inSpace(ctx, space, found[space]); err != nil {
 			return err
 		}
+		u.turns += u.importer.Counts().Turns
 	}
-	fmt.Fprintf(std.out, "restored %s, %s\n", plural(u.restored, "session"), plural(int(u.turns.Load()), "message"))
+	fmt.Fprintf(std.out, "restored %s, %s\n", plural(u.restored, "session"), plural(int(u.turns), "message"))
 	if u.failed > 0 {
 		return fmt.Errorf("not restored, or not as a whole: %s", plural(u.failed, "session"))
 	}
@@ -81,8 +84,11 @@ func runUnerase(ctx context.Context, args []string, std streams) (err error) {
 
 // unerasing copies sessions from a backup into the cluster.
 type unerasing struct {
-	importer
-	backupAPI        *client.Client // reads the restored backup
+	api              *client.Client     // of the cluster
+	space            string             // the space that is being restored
+	importer         *importer.Importer // writes into that space
+	turns            int64              // restored in the spaces that are done
+	backupAPI        *client.Client     // reads the restored backup
 	backupReader     *exporter.Reader
 	filesDir         string // has the files that backupReader has saved
 	std              streams
@@ -98,7 +104,7 @@ func (u *unerasing) checkCluster(ctx context.Context, chain *backups.Chain) erro
 		return err
 	}
 	var st service.Status
-	if err := apiGet(ctx, u.importer.client, briefStatus, &st); err != nil {
+	if err := apiGet(ctx, u.api, briefStatus, &st); err != nil {
 		return err
 	}
 	if head.Cluster != st.Cluster || head.Root != "" && st.Trust != nil && head.Root != st.Trust.Root {
@@ -107,12 +113,13 @@ func (u *unerasing) checkCluster(ctx context.Context, chain *backups.Chain) erro
 	return nil
 }
 
-// ask returns the sessions of an erasure by space. A request for all spaces is looked for in each space of the node.
-func (u *unerasing) ask(ctx context.Context, id string) (map[string]*service.Undoing, error) {
-	spaces, everywhere := []string{u.space}, strings.HasPrefix(id, erasure.EverywherePrefix)
+// ask returns the sessions of an erasure by space. It looks in the named space, or for a request for all spaces in each
+// space of the node.
+func (u *unerasing) ask(ctx context.Context, named, id string) (map[string]*service.Undoing, error) {
+	spaces, everywhere := []string{named}, strings.HasPrefix(id, erasure.EverywherePrefix)
 	if everywhere {
 		var err error
-		if spaces, err = spacesOf(ctx, u.importer.client); err != nil {
+		if spaces, err = spacesOf(ctx, u.api); err != nil {
 			return nil, err
 		}
 	}
@@ -137,7 +144,7 @@ func (u *unerasing) ask(ctx context.Context, id string) (map[string]*service.Und
 
 func (u *unerasing) undoing(ctx context.Context, space, id string) (undoing service.Undoing, _ error) {
 	call := client.Call{Method: http.MethodPost, Path: client.Path(space, "", "/erasures/"+url.PathEscape(id)+"/undo")}
-	err := u.importer.client.Do(ctx, call, &undoing)
+	err := u.api.Do(ctx, call, &undoing)
 	return undoing, err
 }
 
@@ -146,6 +153,7 @@ var errOtherRequest = errors.New("stays erased, because another request covers i
 
 func (u *unerasing) inSpace(ctx context.Context, space string, undoing *service.Undoing) error {
 	u.space = space
+	u.importer = importer.New(importer.Options{Client: u.api, Space: space})
 	u.erasedAgain = map[string]bool{}
 	for _, id := range undoing.Again {
 		again, err := u.undoing(ctx, space, id)
@@ -170,7 +178,7 @@ func (u *unerasing) inSpace(ctx context.Context, space string, undoing *service.
 			u.restored++
 		case errors.Is(err, errOtherRequest):
 			fmt.Fprintf(u.std.out, "%s/%s: %v\n", space, plain(name), err)
-		case !isFault(err):
+		case !importer.IsConversationError(err):
 			return fmt.Errorf("%s/%s: %w; run the same command again", space, name, err)
 		default:
 			u.failed++
@@ -205,7 +213,7 @@ func (u *unerasing) restore(ctx context.Context, exact string, erasedLabels map[
 	if err := restartDeadlines(c); err != nil {
 		return err
 	}
-	switch _, err = u.conversation(ctx, c, false); {
+	switch err = u.importer.Write(ctx, c); {
 	case client.IsCode(err, "session_erased"):
 		return errors.New("the name was opened again, and erased or cleared since")
 	case client.IsCode(err, "session_exists") && !u.merge:
@@ -217,10 +225,7 @@ func (u *unerasing) restore(ctx context.Context, exact string, erasedLabels map[
 	if err != nil {
 		return err
 	}
-	ids, err := u.filesToUpload(ctx, c)
-	if err == nil {
-		_, err = putFiles(ctx, u.importer.client.Session(u.space, c.ID), u.filesDir, ids)
-	}
+	err = u.importer.UploadFiles(ctx, c, u.filesDir)
 	if err == nil && len(c.Lacks) > 0 {
 		err = fmt.Errorf("restored without %s that the backup lacks", plural(len(c.Lacks), "file"))
 	}
@@ -249,7 +254,7 @@ func restartDeadlines(c *chatfile.Conversation) error {
 // mergeInto adds a conversation to the open session of its name. That session gets the labels first, so that a later erasure
 // finds the messages. It keeps its own state and expiry.
 func (u *unerasing) mergeInto(ctx context.Context, c *chatfile.Conversation, labels map[string]string) error {
-	now, err := u.importer.client.Session(u.space, c.ID).Document(ctx)
+	now, err := u.api.Session(u.space, c.ID).Document(ctx)
 	if err != nil {
 		return err
 	}
@@ -260,11 +265,10 @@ func (u *unerasing) mergeInto(ctx context.Context, c *chatfile.Conversation, lab
 	}
 	if len(labels) > 0 {
 		call := client.Call{Method: http.MethodPatch, Path: client.Path(u.space, c.ID, "/labels"), Body: rawjson.MustMarshal(labels)}
-		if err := u.importer.client.Do(ctx, call, nil); err != nil {
+		if err := u.api.Do(ctx, call, nil); err != nil {
 			return err
 		}
 	}
 	c.Changes = slices.DeleteFunc(c.Changes, func(x chatfile.Change) bool { return x.State != "" || x.Expiry != "" || x.Open != nil })
-	_, err = u.conversation(ctx, c, true)
-	return err
+	return u.importer.Merge(ctx, c)
 }

@@ -1,4 +1,4 @@
-package main
+package importer
 
 import (
 	"bytes"
@@ -22,7 +22,7 @@ import (
 )
 
 // attachments are the files that ChatGPT's export has beside conversations.json. The directory is
-// read when the first one is asked for.
+// read when the first attachment is needed.
 type attachments struct {
 	paths func() (map[string]string, error) // by the name that the export uses
 }
@@ -94,13 +94,14 @@ func putAttachments(ctx context.Context, s *client.Session, embedded map[string]
 
 // filesToUpload returns the files that a conversation names and the node lacks. A repeated upload would outlast the removal
 // of its message.
-func (im *importer) filesToUpload(ctx context.Context, c *chatfile.Conversation) ([]string, error) {
+func (im *Importer) filesToUpload(ctx context.Context, c *chatfile.Conversation) ([]string, error) {
 	ids, _, err := exporter.FilesIn(*c)
 	if len(ids) == 0 || err != nil {
 		return nil, err
 	}
 	var stored struct{ Files []client.File }
-	if err := im.client.Do(ctx, client.Call{Method: http.MethodGet, Path: client.Path(im.space, c.ID, "/files")}, &stored); err != nil {
+	call := client.Call{Method: http.MethodGet, Path: client.Path(im.opts.Space, c.ID, "/files")}
+	if err := im.opts.Client.Do(ctx, call, &stored); err != nil {
 		return nil, fmt.Errorf("list files: %w", err)
 	}
 	has := map[string]bool{}
@@ -110,7 +111,7 @@ func (im *importer) filesToUpload(ctx context.Context, c *chatfile.Conversation)
 	return slices.DeleteFunc(ids, func(id string) bool { return has[id] }), nil
 }
 
-// gapError says that a conversation was stored without something that its file should have had. --partial accepts that.
+// gapError says that a conversation was stored without something that its file should have had. [Options.AcceptGaps] accepts that.
 type gapError struct{ error }
 
 func isGap(err error) bool {
@@ -119,8 +120,8 @@ func isGap(err error) bool {
 }
 
 // checkGaps returns a [gapError] if a stored conversation lacks files, or text that could not be read. absent are the files
-// that neither the node nor the directory had. One that only a text names is no gap.
-func (im *importer) checkGaps(c *chatfile.Conversation, absent []string, dir string) error {
+// that neither the node nor the directory had. A file that only a text names is no gap.
+func (im *Importer) checkGaps(c *chatfile.Conversation, absent []string, dir string) error {
 	lacks := slices.Clone(c.Lacks)
 	if len(absent) > 0 {
 		_, parts, err := exporter.FilesIn(*c)
@@ -163,4 +164,34 @@ func putFiles(ctx context.Context, s *client.Session, dir string, ids []string) 
 		}
 	}
 	return absent, nil
+}
+
+// uploadAttachments stores the files that a conversation names. They are embedded in it, are listed in paths, or lie in dir.
+// It returns the ids of the files that are in none of these places.
+func (im *Importer) uploadAttachments(ctx context.Context, c *chatfile.Conversation, paths map[string]string, dir string) (absent []string, _ error) {
+	ids, err := im.filesToUpload(ctx, c)
+	if err != nil {
+		return nil, err
+	}
+	named, s := session.Among(ids), im.opts.Client.Session(im.opts.Space, c.ID)
+	maps.DeleteFunc(c.Embedded, func(id string, _ []byte) bool { return !named(id) })
+	maps.DeleteFunc(paths, func(id, _ string) bool { return !named(id) })
+	if err := putAttachments(ctx, s, c.Embedded, paths); err != nil {
+		return nil, err
+	}
+	return putFiles(ctx, s, dir, slices.DeleteFunc(slices.Clone(ids), func(id string) bool {
+		_, embedded := c.Embedded[id]
+		return embedded || paths[id] != ""
+	}))
+}
+
+// UploadFiles stores the files that a conversation names and the node lacks. It takes them from dir, where each file has its
+// id as its name, and skips those that are not there.
+func (im *Importer) UploadFiles(ctx context.Context, c *chatfile.Conversation, dir string) error {
+	ids, err := im.filesToUpload(ctx, c)
+	if err != nil {
+		return err
+	}
+	_, err = putFiles(ctx, im.opts.Client.Session(im.opts.Space, c.ID), dir, ids)
+	return err
 }

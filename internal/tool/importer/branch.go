@@ -1,8 +1,9 @@
-package main
+package importer
 
 import (
 	"context"
 	"fmt"
+	"net/http"
 	"net/url"
 
 	"github.com/causeway-sync/causeway/client"
@@ -11,7 +12,7 @@ import (
 
 // checkBranch returns an error if a session shows a model another branch than the file has chosen.
 // That happens when the person went back to a branch which an earlier import stored as replaced.
-func (im *importer) checkBranch(ctx context.Context, c *chatfile.Conversation) error {
+func (im *Importer) checkBranch(ctx context.Context, c *chatfile.Conversation) error {
 	if len(c.Discarded) == 0 {
 		return nil
 	}
@@ -26,7 +27,8 @@ func (im *importer) checkBranch(ctx context.Context, c *chatfile.Conversation) e
 			} `json:"messages"`
 			Next string `json:"next"`
 		}
-		if err := apiGet(ctx, im.client, client.Path(im.space, c.ID, "/messages?"+query.Encode()), &page); err != nil {
+		call := client.Call{Method: http.MethodGet, Path: client.Path(im.opts.Space, c.ID, "/messages?"+query.Encode())}
+		if err := im.opts.Client.Do(ctx, call, &page); err != nil {
 			return err
 		}
 		for _, m := range page.Messages {

@@ -1,4 +1,4 @@
-package main
+package importer
 
 import (
 	"bytes"
@@ -38,25 +38,27 @@ func generationsAfter(files []string) (map[string]uint64, error) {
 	return after, nil
 }
 
-// afterEarlier is [importer.sameChat], but leaves room for the earlier sessions of the conversation's name.
-func (im *importer) afterEarlier(ctx context.Context, c *chatfile.Conversation) (grown bool, err error) {
+// writeAfterEarlierSessions is [Importer.writeSameChat], but leaves room for the earlier sessions of the conversation's name.
+func (im *Importer) writeAfterEarlierSessions(ctx context.Context, c *chatfile.Conversation) (grown bool, err error) {
 	generation, follows := im.generations[c.ID]
 	if follows {
-		if _, err = im.client.Session(im.space, c.ID).Document(ctx); !client.IsCode(err, "session_not_found") {
-			if grown, err = im.sameChat(ctx, c); !isNameTaken(err) {
+		_, err = im.opts.Client.Session(im.opts.Space, c.ID).Document(ctx)
+		if !client.IsCode(err, "session_not_found") {
+			grown, err = im.writeSameChat(ctx, c)
+			if !isNameTaken(err) {
 				return grown, err
 			}
 		}
 		c.ID = session.SessionOf(c.ID, generation)
 	}
-	return im.sameChat(ctx, c)
+	return im.writeSameChat(ctx, c)
 }
 
 // nextSession returns the exact name of the first session of a name that the node does not have.
-func (im *importer) nextSession(ctx context.Context, id string) (string, error) {
+func (im *Importer) nextSession(ctx context.Context, id string) (string, error) {
 	for name, generation := session.NameOf(id); ; generation++ {
 		next := session.SessionOf(name, generation+1)
-		if _, err := im.client.Session(im.space, next).Document(ctx); client.IsCode(err, "session_not_found") {
+		if _, err := im.opts.Client.Session(im.opts.Space, next).Document(ctx); client.IsCode(err, "session_not_found") {
 			return next, nil
 		} else if err != nil && !exporter.IsGone(err) {
 			return id, err

@@ -1,8 +1,9 @@
-package main
+package importer
 
 import (
 	"context"
 	"fmt"
+	"net/http"
 	"slices"
 	"strconv"
 	"unicode/utf8"
@@ -15,44 +16,44 @@ import (
 	"github.com/causeway-sync/causeway/internal/tool/exporter"
 )
 
-// text writes a text of a conversation. One that is here is changed only if the file says
-// that its text is younger, or goes on where it ends.
-func (im *importer) text(ctx context.Context, c *chatfile.Conversation, name string) error {
-	here, err := im.client.Session(im.space, c.ID).Text(ctx, name)
+// writeText writes a text of a conversation. It changes a stored text only if the file's text was edited later, or continues
+// the stored text.
+func (im *Importer) writeText(ctx context.Context, c *chatfile.Conversation, name string) error {
+	stored, err := im.opts.Client.Session(im.opts.Space, c.ID).Text(ctx, name)
 	if err != nil && !exporter.IsGone(err) {
 		return err
 	}
 	want, listed := c.Texts[name]
 	if !listed { // the text is empty, and need only exist
-		if doc, err := im.client.Session(im.space, c.ID).Document(ctx); err != nil || slices.Contains(doc.Texts, name) {
+		if doc, err := im.opts.Client.Session(im.opts.Space, c.ID).Document(ctx); err != nil || slices.Contains(doc.Texts, name) {
 			return err
 		}
-	} else if here.Text == want {
+	} else if stored.Text == want {
 		return nil
 	}
-	said := session.Said{Op: c.ID + ":text:" + name + ":" + strconv.Itoa(len(here.Text))}
+	said := session.Said{Op: c.ID + ":text:" + name + ":" + strconv.Itoa(len(stored.Text))}
 	for _, change := range c.Changes {
 		if change.Text == name {
 			said = change.Said
 		}
 	}
-	edit := replace(here.Text, want)
-	if here.Text != "" {
-		younger, err := im.younger(ctx, c.ID, name, &said)
-		if err != nil || !younger && (!said.At.IsZero() || edit.Del > 0 || edit.Pos < utf8.RuneCountInString(here.Text)) {
+	edit := editBetween(stored.Text, want)
+	if stored.Text != "" {
+		newer, err := im.isNewerText(ctx, c.ID, name, &said)
+		if err != nil || !newer && (!said.At.IsZero() || edit.Del > 0 || edit.Pos < utf8.RuneCountInString(stored.Text)) {
 			return err
 		}
 	}
-	return im.edit(ctx, c.ID, name, here.Version, edit, said)
+	return im.sendEdit(ctx, c.ID, name, stored.Version, edit, said)
 }
 
-// younger reports whether a text was edited later than the one of the same name here.
-func (im *importer) younger(ctx context.Context, id, name string, said *session.Said) (bool, error) {
+// isNewerText reports whether a text was edited later than the stored text of the same name.
+func (im *Importer) isNewerText(ctx context.Context, id, name string, said *session.Said) (bool, error) {
 	if said.At.IsZero() {
 		return false, nil
 	}
 	var part session.Copy
-	err := apiGet(ctx, im.client, client.Path(im.space, id, "/copy?limit=1"), &part)
+	err := im.opts.Client.Do(ctx, client.Call{Method: http.MethodGet, Path: client.Path(im.opts.Space, id, "/copy?limit=1")}, &part)
 	if err != nil {
 		return false, err
 	}
@@ -64,22 +65,24 @@ func (im *importer) younger(ctx context.Context, id, name string, said *session.
 	return true, nil
 }
 
-// edit makes an edit in parts, each on what the one before it made.
-func (im *importer) edit(ctx context.Context, id, name, base string, whole text.Edit, said session.Said) error {
+// sendEdit sends an edit in parts. Each part builds on the version that the previous part made.
+func (im *Importer) sendEdit(ctx context.Context, id, name, base string, whole text.Edit, said session.Said) error {
 	for number := 0; ; number++ {
 		part := whole
 		n := min(len(whole.Ins), session.MaxTextInsert)
 		for n < len(whole.Ins) && !utf8.RuneStart(whole.Ins[n]) {
 			n--
 		}
-		part.Ins, whole.Ins = whole.Ins[:n], whole.Ins[n:]
-		whole.Pos, whole.Del = whole.Pos+utf8.RuneCountInString(part.Ins), 0
+		part.Ins = whole.Ins[:n]
+		whole.Ins = whole.Ins[n:]
+		whole.Pos += utf8.RuneCountInString(part.Ins)
+		whole.Del = 0
 		edits := []text.Edit{part}
-		if part == (text.Edit{}) { // an empty text comes into being by an edit that leaves nothing
+		if part == (text.Edit{}) { // an edit that leaves nothing creates an empty text
 			edits = []text.Edit{{Ins: " "}, {Del: 1}}
 		}
 		by := said
-		if whole.Ins != "" { // the last part is the one that the text is known by
+		if whole.Ins != "" { // only the last part has the text's own op id
 			by.Op = fmt.Sprintf("%s/%d", said.Op, number)
 		}
 		body, err := rawjson.Marshal(map[string]any{"text": struct {
@@ -91,7 +94,7 @@ func (im *importer) edit(ctx context.Context, id, name, base string, whole text.
 		if err != nil {
 			return err
 		}
-		done, err := im.write(ctx, id, body)
+		done, err := im.sendImport(ctx, id, body)
 		if err != nil {
 			return err
 		}
@@ -103,9 +106,8 @@ func (im *importer) edit(ctx context.Context, id, name, base string, whole text.
 	}
 }
 
-// replace gives the edit that makes one text of another: of what lies between the
-// beginning and the end that they share.
-func replace(from, to string) text.Edit {
+// editBetween returns the edit that turns one text into another. It replaces what lies between their common prefix and suffix.
+func editBetween(from, to string) text.Edit {
 	a, b := []rune(from), []rune(to)
 	begin := 0
 	for begin < min(len(a), len(b)) && a[begin] == b[begin] {
