@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 from typing import Any
 
 import pytest
@@ -65,25 +66,84 @@ def test_list_downloads_only_the_end(name: str) -> None:
     assert listed(name, 2, before={"configurable": {"checkpoint_id": "00080"}}) == [79, 78]
 
 
-@pytest.mark.parametrize("has_top", [True, False])
-def test_list_finds_the_checkpoints_of_a_fast_clock(name: str, has_top: bool) -> None:
-    """Releases up to 0.7.0 wrote no top."""
+@contextmanager
+def writing_as(release: str) -> Iterator[None]:
+    """Release 0.7.0 writes no top, and keeps no bound."""
     with pytest.MonkeyPatch.context() as patch:
-        if not has_top:
-            patch.setattr(Thread, "top", lambda _: {})
+        if release == "0.7.0":
+            patch.setattr(Thread, "knows_top", lambda _: False)
+        yield
+
+
+def place(name: str, number: int | None, ns: str = "") -> Any:
+    id = None if number is None else f"{number:05}"
+    return {"configurable": {"thread_id": name, "checkpoint_ns": ns, "checkpoint_id": id}}
+
+
+def put(saver: CausewaySaver, after: Any, number: int, **metadata: Any) -> None:
+    saver.put(after, {**empty_checkpoint(), "id": f"{number:05}"}, metadata, {})
+
+
+def check_limits(name: str) -> None:
+    whole = list(CausewaySaver(CLIENT).list(thread(name)))
+    for limit in (1, 2, 5):
+        assert list(CausewaySaver(CLIENT).list(thread(name), limit=limit)) == whole[:limit]
+
+
+@pytest.mark.parametrize("release", ["this", "0.7.0"])
+def test_list_finds_the_checkpoints_of_a_fast_clock(name: str, release: str) -> None:
+    with writing_as(release):
         put_chain(name, range(900, 901))
         put_chain(name, range(3))
     put_chain(name, range(3, 30))
     assert listed(name, 2) == [900, 29]
 
 
+@pytest.mark.parametrize("release", ["this", "0.7.0"])
+def test_list_finds_a_checkpoint_that_went_straight_into_the_history(name: str, release: str) -> None:
+    """A subgraph stores a checkpoint after the root graph has gone on."""
+    put_chain(name, range(3))
+    with writing_as(release):
+        put(CausewaySaver(CLIENT), place(name, None, "sub:1"), 900, parents={"": "00001"})
+    put_chain(name, range(3, 30))
+    assert listed(name, 2) == [900, 29]
+
+
+@pytest.mark.parametrize("release", ["this", "0.7.0"])
+def test_list_finds_what_came_before_a_deleted_checkpoint(name: str, release: str) -> None:
+    """No checkpoint of the root graph is left to tell the highest id."""
+    saver = CausewaySaver(CLIENT)
+    put(saver, place(name, None), 1, run_id=name)
+    put(saver, place(name, None, "sub:1"), 900, parents={"": "00001"})
+    with writing_as(release):
+        saver._run(name, SaverSteps.delete_runs, [name])
+    put_chain(name, range(3, 30))
+    assert listed(name, 2) == [900, 29]
+
+
+def test_list_with_a_checkpoint_that_was_written_again(name: str) -> None:
+    put_chain(name, range(900, 901))
+    saver = CausewaySaver(CLIENT)
+    put(saver, place(name, 900), 1)
+    for task in range(12):
+        saver.put_writes(place(name, 1), [("note", task)], str(task))
+    for _ in range(2):
+        put(saver, place(name, 900), 1)
+    check_limits(name)
+
+
+def test_list_orders_equal_ids_by_namespace(name: str) -> None:
+    saver = CausewaySaver(CLIENT)
+    for number in range(1, 15):
+        for ns in ("b", "", "a"):
+            put(saver, place(name, number - 1 or None, ns), number)
+    check_limits(name)
+    spaces = [one.config["configurable"]["checkpoint_ns"] for one in saver.list(thread(name), limit=6)]
+    assert spaces == ["b", "a", ""] * 2
+
+
 @pytest.mark.parametrize("nested", [False, True])
 def test_list_with_a_limit_begins_the_whole_list(name: str, nested: bool) -> None:
-    def check(id: str = name) -> None:
-        whole = list(CausewaySaver(CLIENT).list(thread(id)))
-        for limit in (1, 2, 5):
-            assert list(CausewaySaver(CLIENT).list(thread(id), limit=limit)) == whole[:limit]
-
     outer = StateGraph(MessagesState).add_node("model", builder().compile()).add_edge(START, "model")
     saver, config = CausewaySaver(CLIENT), thread(name)
     graph = (outer if nested else builder()).compile(checkpointer=saver)
@@ -91,20 +151,20 @@ def test_list_with_a_limit_begins_the_whole_list(name: str, nested: bool) -> Non
     early = graph.get_state(config).config
     for text in ("find1", "find2", "buy1"):
         say(graph, name, text, mood=text * 200)
-        check()
+        check_limits(name)
     graph.invoke(Command(resume="yes"), config)
-    check()
+    check_limits(name)
     graph.update_state(config, {"messages": [HumanMessage("hullo", id=first.id)]}, as_node="model")
-    check()
+    check_limits(name)
     graph.invoke({"messages": [HumanMessage("other")]}, early)
-    check()
+    check_limits(name)
     saver.copy_thread(name, name + "-copy")
-    check(name + "-copy")
+    check_limits(name + "-copy")
     graph.invoke({"messages": [HumanMessage("oops")]}, {**config, "metadata": {"run_id": name}})
     saver._run(name, SaverSteps.delete_runs, [name])  # delete_for_runs would read the threads of all tests
-    check()
+    check_limits(name)
     saver.prune([name])
-    check()
+    check_limits(name)
 
 
 def test_get_downloads_only_its_item(name: str) -> None:

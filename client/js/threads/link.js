@@ -242,9 +242,9 @@ export class Link {
   async readRecent(count) {
     const { changes, caught_up: isEnd } = await this.#get(`/changes?${PAGE}&last=${count}`);
     if (!isEnd || changes[0].type === "open") return undefined; // the page is cut, or the thread is short
-    const recent = takeRecent(this.thread, changes.map(({ context }) => slotsOf(context)));
+    const { thread } = this, recent = takeRecent(thread, changes.map(({ context }) => slotsOf(context)));
     await this.refresh(); // the changes may have gone beyond the state
-    return floorOf(this.thread, recent);
+    return thread === this.thread ? floorOf(thread, recent) : undefined; // else the session was erased
   }
 
   /** @param {Thread} thread */

@@ -50,6 +50,7 @@ export class Reader {
       checkpoint.channel_values[this.rules.messages] = paired(unredacted(messages, conversation, entry.turn), conversation, new Set(entry.closed));
     }
     if (checkpoint.v < 4 && parent) { // checkpoints of old formats have the sends of their parent as a channel
+      this.needHistory();
       const sends = this.thread.archive.writes(place(ns, parent)).filter(({ channel }) => channel === TASKS), versions = Object.values(entry.versions);
       checkpoint.channel_values[TASKS] = await Promise.all(sends.map(({ value }) => decode(value)));
       checkpoint.channel_versions[TASKS] = versions.length ? maxChannelVersion(...versions) : 1;

@@ -1,10 +1,10 @@
 // Finds out which part of a thread's history the last changes of its session hold completely. It does no IO.
 
-import { highest, placeOf } from "./archive.js";
+import { highest, highestId, lacksTop } from "./archive.js";
 import { editedBy } from "./conversation.js";
 
 /**
- * Reads the last patches of the key langgraph, and returns the places of the checkpoints that were written after the last gap.
+ * Reads the last patches of the key langgraph, and names the checkpoints that were written after the last gap.
  *
  * A gap is a patch that removes an unread entry, or that passes entries into the history, which come in any order.
  * So each checkpoint that the context held at the last gap is known.
@@ -21,19 +21,23 @@ export function takeRecent({ archive }, patches) {
     }
     if (Object.keys(patch).some((key) => !written.has(key))) [names, hasGap] = [[], true];
   }
-  const entries = hasGap ? names.map((name) => archive.entries.get(name)) : [];
-  return new Set(entries.filter((one) => one?.kind === "checkpoint").map(placeOf));
+  return names.filter((name) => hasGap && archive.entries.get(name)?.kind === "checkpoint");
 }
 
 /**
- * The id above which all checkpoints are among the recent ones, or undefined if a checkpoint lacks top.
+ * The id above which all checkpoints are among the recent ones, or undefined if that is not known.
  * @param {import("./thread.js").Thread} thread
- * @param {Set<string>} recent
+ * @param {string[]} recent
  */
-export function floorOf({ archive, conversation }, recent) {
-  const earlier = [...archive.checkpoints.values()].filter((one) => !recent.has(placeOf(one)));
-  if (earlier.some(({ top }) => top === undefined)) return undefined;
+export function floorOf(thread, recent) {
+  const { entries } = thread.archive, ids = new Set();
+  if (!thread.knowsTop() || [...entries.values()].some(lacksTop)) return undefined;
+  const floors = [highestId([...entries].filter(([name]) => !recent.includes(name)).map(([, entry]) => entry))];
+  for (const { id, top } of recent.map((name) => entries.get(name))) { // it may be an earlier checkpoint that was written again, so its top counts too
+    if (!ids.has(top)) floors.push(top);
+    ids.add(id);
+  }
   // A checkpoint from before the graph replaced a message needs that message's earlier version.
-  const editors = [...conversation.lines.values()].map(({ stored }) => editedBy(stored));
-  return highest([...editors, ...earlier.flatMap(({ id, top }) => [id, top])]);
+  const editors = [...thread.conversation.lines.values()].map(({ stored }) => editedBy(stored));
+  return highest([...floors, ...editors]);
 }

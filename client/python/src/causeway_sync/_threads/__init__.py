@@ -10,7 +10,11 @@ for the history, time travel, a merge or a DeltaChannel.
 
 A checkpoint's member top is the highest id of all checkpoints before it, in any namespace. Clocks differ, so that need
 not be its parent's id. A list with a limit reads only the last changes, and learns from top that no unread checkpoint
-sorts among the listed ones. Releases up to 0.7.0 wrote no top, and a worker adds it again once it has read the history.
+sorts among the listed ones. A checkpoint can also pass straight into the history, or leave the context without a
+successor. So the context holds an entry of the kind bound, which has the highest id when no checkpoint there has it.
+A worker that may not know the highest id, like any release up to 0.7.0, writes no top and removes the bound. Lists
+then read the whole history, until a worker that has read it writes both again. The removal goes unnoticed if
+another site writes a new bound at the same time, and the removing worker leaves no checkpoint in the context.
 
 To prune, the checkpointer writes all that it keeps under keys with a new prefix, removes all earlier keys again, and
 then sets and removes the key prune-PREFIX. Nodes free the earlier patches that have only checkpoints and no key with

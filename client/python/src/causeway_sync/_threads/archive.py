@@ -1,7 +1,8 @@
 """The checkpoint data of a thread, as entries in the context of its session. It does no IO.
 
-An entry never changes, and is named by its hash. It is a checkpoint, the writes of a task, a long value, or a list of
-deleted checkpoints. The context holds the entries of the latest state. Earlier ones are in the session's changes.
+An entry never changes, and is named by its hash. It is a checkpoint, the writes of a task, a long value, a bound of the
+ids, or a list of deleted checkpoints. The context holds the entries of the latest state. Earlier ones are in the
+session's changes.
 """
 
 from __future__ import annotations
@@ -42,6 +43,16 @@ class Lacking(CausewayError):
 
 def place_of(entry: Entry) -> Place:
     return entry["ns"], entry["id"]
+
+
+def highest_id(entries: Iterable[Entry]) -> str:
+    """The highest id that the checkpoints and bounds among some entries know of."""
+    named = (one for one in entries if one["kind"] in ("checkpoint", "bound"))
+    return max((max(one["id"], one.get("top", "")) for one in named), default="")
+
+
+def lacks_top(entry: Entry) -> bool:
+    return entry["kind"] == "checkpoint" and "top" not in entry
 
 
 def text_of(value: Any) -> str:
@@ -115,9 +126,9 @@ class Archive:
         return name
 
     def index(self, name: str, entry: Entry) -> None:
+        self.top = max(self.top, highest_id([entry]))
         if entry["kind"] == "checkpoint":
             place = place_of(entry)
-            self.top = max(self.top, entry["id"], entry.get("top", ""))
             if self.checkpoints.get(place, entry)["at"] <= entry["at"]:
                 self.checkpoints[place] = entry
             if place not in self.deleted:
@@ -136,7 +147,7 @@ class Archive:
     def history(self) -> list[Entry]:
         """The checkpoints that were not deleted, the latest first."""
         kept = (one for place, one in self.checkpoints.items() if place not in self.deleted)
-        return sorted(kept, key=lambda one: one["id"], reverse=True)
+        return sorted(kept, key=lambda one: (one["id"], one["ns"]), reverse=True)
 
     def ancestry(self, entries: Iterable[Entry]) -> set[Place]:
         """Some checkpoints, and all known ones that they continue or replace."""

@@ -195,7 +195,7 @@ class Link:
             return None
         recent = take_recent(thread, [_slots_of(change.get("context")) for change in page["changes"]])
         yield from self.refresh()  # the changes may have gone beyond the state
-        return floor_of(self.thread, recent)
+        return floor_of(thread, recent) if thread is self.thread else None  # else the session was erased
 
     def _read_changes(self, calls: SessionCalls, thread: Thread) -> Steps[set[str]]:
         names: set[str] = set()

@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from .archive import Place, place_of
+from .archive import highest_id, lacks_top
 from .thread import Thread
 
 
-def take_recent(thread: Thread, patches: Sequence[Mapping[str, Any]]) -> set[Place]:
-    """Reads the last patches of the key langgraph, and returns the checkpoints that were written after the last gap.
+def take_recent(thread: Thread, patches: Sequence[Mapping[str, Any]]) -> list[str]:
+    """Reads the last patches of the key langgraph, and names the checkpoints that were written after the last gap.
 
     A gap is a patch that removes an unread entry, or that passes entries into the history, which come in any order.
     So each checkpoint that the context held at the last gap is known.
@@ -24,13 +24,18 @@ def take_recent(thread: Thread, patches: Sequence[Mapping[str, Any]]) -> set[Pla
         written.update(key for key, piece in patch.items() if piece)
         if not written.issuperset(patch):
             names, has_gap = [], True
-    entries = (thread.archive.entries.get(name, {}) for name in names if has_gap)
-    return {place_of(one) for one in entries if one.get("kind") == "checkpoint"}
+    return [name for name in names if has_gap and thread.archive.entries.get(name, {}).get("kind") == "checkpoint"]
 
 
-def floor_of(thread: Thread, recent: set[Place]) -> str | None:
-    """The id above which all checkpoints are among the ``recent`` ones. None if a checkpoint lacks ``top``."""
-    earlier = [one for place, one in thread.archive.checkpoints.items() if place not in recent]
-    if not all("top" in one for one in earlier):
+def floor_of(thread: Thread, recent: Sequence[str]) -> str | None:
+    """The id above which all checkpoints are among the ``recent`` ones, or None if that is not known."""
+    entries = thread.archive.entries
+    if not thread.knows_top() or any(map(lacks_top, entries.values())):
         return None
-    return max([thread.conversation.last_editor(), *(max(one["id"], one["top"]) for one in earlier)])
+    floor = highest_id(entries[name] for name in entries.keys() - recent)
+    ids: set[str] = set()
+    for name in recent:  # it may be an earlier checkpoint that was written again, so its top counts too
+        if entries[name]["top"] not in ids:
+            floor = max(floor, entries[name]["top"])
+        ids.add(entries[name]["id"])
+    return max(floor, thread.conversation.last_editor())
