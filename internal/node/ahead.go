@@ -58,18 +58,6 @@ func (n *Node) AnswerSession(data []byte, reply string, publish func(subject str
 	}
 }
 
-// show reads what clients see.
-func (n *Node) show(ctx context.Context, fn func(session.Reader) error) error {
-	set := n.ahead.Load() // first: what is in no set any more is in the store that is read then
-	return n.read(ctx, func(r session.Reader) error { return fn(set.Over(r)) })
-}
-
-// look is show for what costs a few records.
-func (n *Node) look(fn func(session.Reader) error) error {
-	set := n.ahead.Load()
-	return n.View(func(r session.Reader) error { return fn(set.Over(r)) })
-}
-
 // unlessComplete calls the loop of an edge to which something is on its way. Others are spared its lock.
 func (n *Node) unlessComplete(do func(*uplink.Uplink)) {
 	if s := n.uplink; s != nil && !s.complete.Load() {

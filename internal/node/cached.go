@@ -16,7 +16,7 @@ type messageReader struct {
 	session.MemoSource
 }
 
-// showMessages is [Node.show] for a read of the messages in a space.
+// showMessages is [storeReads.show] for a read of the messages in a space.
 func (n *Node) showMessages(ctx context.Context, space string, x *largevalue.Reader, read func(session.Reader) error) error {
 	set := n.ahead.Load() // first, as in show
 	return n.withRepair(ctx, func() error {

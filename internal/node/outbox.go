@@ -99,14 +99,6 @@ func (n *Node) reportUngranted(ctx context.Context, st *service.Status) error {
 	return nil
 }
 
-// unlessDamage has a damaged record repaired, and returns any other error.
-func (n *Node) unlessDamage(err error) error {
-	if errors.Is(n.seen(err), session.ErrCorrupt) {
-		return nil
-	}
-	return err
-}
-
 // dateBacklog moves the beginning of a backlog back to when an op was written, or the next op that was not forgotten.
 func dateBacklog(r session.Reader, s *service.SpaceStatus, d vclock.Dot) error {
 	rec, held, err := session.RecordAt(r, s.Space, d)

@@ -30,23 +30,6 @@ func (n *Node) seen(err error) error {
 	return admission.Refusal(err)
 }
 
-// withRepair does what a client asked for. If a damaged record is in the way, withRepair has the record repaired and
-// runs do again. It passes the last error on as seen does.
-func (n *Node) withRepair(ctx context.Context, do func() error) error {
-	var met storeread.Damage
-	for {
-		err := do()
-		if err == nil {
-			return nil
-		}
-		c := met.Next(err)
-		if c == nil {
-			return n.seen(err)
-		}
-		n.mend(ctx, c)
-	}
-}
-
 // withContents runs do again after fetching each old message that it lacks. A delivery cannot leave that fetch to
 // [Node.seen], because its failure ends the attachment that the fetch needs.
 func (n *Node) withContents(ctx context.Context, do func() error) error {

@@ -18,23 +18,6 @@ type readSlots chan struct{}
 
 func newReadSlots() readSlots { return make(readSlots, max(1, runtime.GOMAXPROCS(0)/2)) }
 
-// read is View for the requests of clients: those that read much share the slots. The error
-// may be the end of ctx. A damaged record is repaired first, so fn may run again.
-func (n *Node) read(ctx context.Context, fn func(session.Reader) error) error {
-	return n.withRepair(ctx, func() error {
-		return n.store.View(func(r session.Reader) error {
-			s := n.slotted(ctx, r)
-			defer s.leave()
-			return fn(s)
-		})
-	})
-}
-
-// slotted is for a read that ends with leave.
-func (n *Node) slotted(ctx context.Context, r session.Reader) *slotReader {
-	return &slotReader{Reader: r, ctx: ctx, slots: n.slots}
-}
-
 // slotReader takes a slot when it has seen some records, and keeps it to the end of the
 // read. Now and then it gives it up for a moment, to others that wait.
 type slotReader struct {
