@@ -18,7 +18,7 @@ import (
 
 func (c *Core) openReports() (err error) {
 	cfg := reports.Config{Node: c.cfg.Node, Store: c.node, Bus: c.bus, Attached: c.attachedNodes, Cores: c.cfg.Nodes(), Wall: c.node.Wall,
-		Revoked: c.revokedNodes, Erasures: c.erasures.Hear, Dropped: c.node.MessageDropped, Mark: c.node, Log: c.log}
+		Revoked: c.revokedNodes, Erasures: c.erasures.Hear, Dropped: c.node.MessageDropped, Mark: c.node.UpgradeMark(), Log: c.log}
 	cfg.Writers, cfg.Excluded, cfg.Restored = c.writingEdges, c.excludedEdges, c.node.Restored()
 	cfg.Abroad = c.abroadEdges
 	cfg.Owed = func() map[string]time.Duration { return c.delivery.lastOwed() } // the delivery is opened later

@@ -65,7 +65,7 @@ func (l *coreLink) currentReport(ctx context.Context) (protocol.NodeReport, erro
 	report.Spaces, report.Behind = l.offlineSpaces(&st), l.node.Behind("")
 	report.LacksFiles = lacksFiles(&st.FilesToCome, l.node.Wall())
 	report.Comparing = l.identity != nil && l.identity.news.comparing()
-	report.NewCluster = !l.node.Upgraded()
+	report.NewCluster = !l.node.UpgradeMark().Upgraded()
 	report.Absence, err = json.Marshal(l.absences.latest())
 	return report, err
 }

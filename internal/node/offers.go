@@ -9,6 +9,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/node/filekeeper"
 	"github.com/causeway-sync/causeway/internal/node/rollouts"
 	"github.com/causeway-sync/causeway/internal/run/telemetry"
+	"github.com/causeway-sync/causeway/internal/sync/sweep"
 	"github.com/causeway-sync/causeway/internal/sync/timesync"
 )
 
@@ -17,6 +18,9 @@ func (n *Node) Files() *filekeeper.Keeper { return n.files }
 
 // Rollouts returns the node's rollouts.
 func (n *Node) Rollouts() *rollouts.Manager { return n.rollouts }
+
+// UpgradeMark returns the mark that says whether the cluster has run a release before 0.8.0.
+func (n *Node) UpgradeMark() sweep.UpgradeMark { return &n.upgrade }
 
 // Admission returns what admits the node's writes and shares out its memory.
 func (n *Node) Admission() *admission.Controller { return n.admission }

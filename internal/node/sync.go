@@ -166,7 +166,7 @@ func (s *Sync) Receive(ctx context.Context, data []byte) {
 			return
 		}
 		if m.Upgraded {
-			s.node.MarkUpgraded()
+			s.node.upgrade.MarkUpgraded()
 		}
 		if s.cfg.OnQuestions != nil {
 			s.cfg.OnQuestions(m.Settled)

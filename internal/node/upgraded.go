@@ -5,51 +5,60 @@ import (
 	"fmt"
 	"sync/atomic"
 
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/storeread"
 	"github.com/causeway-sync/causeway/internal/sync/sweep"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
-// upgradeMark says whether the node's cluster has run a release before 0.8.0; see [sweep.MarkUpgraded].
+// upgradeMark says whether the node's cluster has run a release before 0.8.0; see [sweep.MarkUpgraded]. The mark decides
+// whether the sweep may free expired content.
 type upgradeMark struct {
-	known  atomic.Bool
-	stored bool // belongs to the sweep, once the node is open
+	role    Role
+	freeing protocol.Freeing // as configured at this node
+	update  func(context.Context, func(session.Tx) error) error
+
+	coreFreeing atomic.Uint32 // the protocol.Freeing that an edge's core has told
+	known       atomic.Bool
+	stored      bool // belongs to the sweep, once the node is open
 }
 
-func (n *Node) readUpgraded() (err error) {
-	n.upgraded.stored, err = storeread.Value(n.View, sweep.Upgraded)
-	n.upgraded.known.Store(n.upgraded.stored)
+// load reads the mark from the store.
+func (m *upgradeMark) load(reads *storeReads) (err error) {
+	m.stored, err = storeread.Value(reads.View, sweep.Upgraded)
+	m.known.Store(m.stored)
 	return err
 }
 
 // Upgraded reports whether the node knows that its cluster has run a release before 0.8.0.
-func (n *Node) Upgraded() bool { return n.upgraded.known.Load() }
+func (m *upgradeMark) Upgraded() bool { return m.known.Load() }
 
 // MarkUpgraded takes another node's word that the cluster has run such a release. The next sweep stores the mark.
-func (n *Node) MarkUpgraded() { n.upgraded.known.Store(true) }
+func (m *upgradeMark) MarkUpgraded() { m.known.Store(true) }
 
-func (n *Node) storeUpgraded(ctx context.Context) error {
-	if n.upgraded.stored || !n.Upgraded() {
+// save writes the mark to the store, if the node has newly learned of it. The sweep calls it.
+func (m *upgradeMark) save(ctx context.Context) error {
+	if m.stored || !m.Upgraded() {
 		return nil
 	}
-	if err := n.sweepUpdate(ctx, sweep.MarkUpgraded); err != nil {
+	if err := m.update(ctx, sweep.MarkUpgraded); err != nil {
 		return fmt.Errorf("mark the store as upgraded: %w", err)
 	}
-	n.upgraded.stored = true
+	m.stored = true
 	return nil
 }
 
 // freesUnneeded is [sweep.Sweep.FreesUnneeded]. A core node with an empty store cannot tell by itself whether its cluster is new.
-func (n *Node) freesUnneeded() bool {
-	if core, ok := n.role.(CoreRole); ok {
-		return n.cfg.Sync.Freeing().Allows(core.PeerHeard() && !n.Upgraded())
+func (m *upgradeMark) freesUnneeded() bool {
+	if core, ok := m.role.(CoreRole); ok {
+		return m.freeing.Allows(core.PeerHeard() && !m.Upgraded())
 	}
-	return protocol.Freeing(n.coreFreeing.Load()).Allows(!n.Upgraded())
+	return protocol.Freeing(m.coreFreeing.Load()).Allows(!m.Upgraded())
 }
 
 // keepsUntilAgreed tells the operator of an upgraded core why expired content stays. It is empty at all other nodes.
-func (n *Node) keepsUntilAgreed() string {
-	if _, core := n.role.(CoreRole); !core || n.cfg.Sync.Freeing() != protocol.FreeInNewCluster || !n.Upgraded() {
+func (m *upgradeMark) keepsUntilAgreed() string {
+	if _, core := m.role.(CoreRole); !core || m.freeing != protocol.FreeInNewCluster || !m.Upgraded() {
 		return ""
 	}
 	return "expired sessions and replaced values stay on disk, because the cluster has run a release before 0.8.0; " +

@@ -1,0 +1,6 @@
+package node
+
+// connectFeatures gives each feature the parts of the node that it uses. [Open] calls it when the clock and the files are open.
+func (n *Node) connectFeatures() {
+	n.upgrade = upgradeMark{role: n.role, freeing: n.cfg.Sync.Freeing(), update: n.sweepUpdate}
+}
