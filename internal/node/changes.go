@@ -244,7 +244,7 @@ func (n *Node) behind(ctx context.Context, space, id string, since vclock.Vector
 	next = since
 	var set *ahead.Set
 	follower := changelog.Follower{Since: since}
-	overdue := n.overdueIn(space)
+	overdue := n.overdue.checkFor(space)
 	list := func(r session.Reader, x *largevalue.Reader) error {
 		filter, err := n.changeFilter(ctx, set.Over(r), space, overdue)
 		if err != nil {

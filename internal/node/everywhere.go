@@ -201,7 +201,7 @@ func (n *Node) EraseDueFor(ctx context.Context, label session.Digest) error {
 				break
 			}
 			cmd := session.Command{Space: d.Space, Session: session.ErasureSession, Do: session.EraseDue{Arrived: true}}
-			if err := (sweepHost{Node: n, ctx: ctx}).Write(cmd); err != nil {
+			if err := n.writeOwn(ctx, cmd); err != nil {
 				return fmt.Errorf("space %s: %w", d.Space, err)
 			}
 		}

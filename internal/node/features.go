@@ -2,5 +2,7 @@ package node
 
 // connectFeatures gives each feature the parts of the node that it uses. [Open] calls it when the clock and the files are open.
 func (n *Node) connectFeatures() {
+	reads := &n.storeReads
 	n.upgrade = upgradeMark{role: n.role, freeing: n.cfg.Sync.Freeing(), update: n.sweepUpdate}
+	n.overdue = overdueSessions{name: n.cfg.Name, reads: reads, clock: n.clock, idle: &n.idle, node: n}
 }

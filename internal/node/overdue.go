@@ -6,12 +6,17 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/causeway-sync/causeway/internal/node/clock"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/readcache"
+	"github.com/causeway-sync/causeway/internal/sync/completeness"
 	"github.com/causeway-sync/causeway/internal/sync/storeread"
 	"github.com/causeway-sync/causeway/internal/sync/sweep"
+	"github.com/causeway-sync/causeway/protocol"
 )
 
+// overdueSessions hides overdue sessions from clients. Reads and writes ask it, and the sweep calls expireRefused.
+//
 // A session is overdue when its time is over, and no op has expired it yet. The sweep writes that op later: at a core node
 // after its grace, and never in a space that the node may only read. Clients must not see the session meanwhile.
 //
@@ -19,20 +24,32 @@ import (
 //
 // A clock that is set back must not show a session again. So the node remembers each session that it has found overdue, and writes
 // that expiry at its next sweep, without a grace.
+type overdueSessions struct {
+	name  string // of the node
+	reads *storeReads
+	clock *clock.Clock
+	idle  *idle
+	node  interface {
+		wholeness(space string) completeness.Wholeness
+		readOnly(space string) bool
+		running() protocol.Instant
+		writeOwn(context.Context, session.Command) error
+	}
+}
 
 // overdueCheck reports whether a session of one space is overdue. m is its head, and may be nil.
 type overdueCheck func(r session.Reader, id string, m *session.Head) (bool, error)
 
-// overdueIn returns the check for a space. It may wait for the uplink, so it is called before the store is read.
-func (n *Node) overdueIn(space string) overdueCheck {
-	lacks := n.wholeness(space).Lacks()
+// checkFor returns the check for a space. It may wait for the uplink, so it is called before the store is read.
+func (o *overdueSessions) checkFor(space string) overdueCheck {
+	lacks := o.node.wholeness(space).Lacks()
 	return func(r session.Reader, id string, m *session.Head) (bool, error) {
 		if lacks {
 			return false, nil
 		}
-		over, err := n.timeIsOver(r, space, id, m)
+		over, err := o.timeIsOver(r, space, id, m)
 		if over {
-			n.noteRefused(space, id, m)
+			o.noteRefused(space, id, m)
 		}
 		return over, err
 	}
@@ -65,92 +82,80 @@ func (check overdueCheck) leaveOut(r session.Reader, docs []session.Document) ([
 	return left, nil
 }
 
-func (n *Node) timeIsOver(r session.Reader, space, id string, m *session.Head) (bool, error) {
+func (o *overdueSessions) timeIsOver(r session.Reader, space, id string, m *session.Head) (bool, error) {
 	if m == nil || m.ExpiresAt() == 0 {
 		return false, nil
 	}
-	now := n.clock.Moment()
+	now := o.clock.Moment()
 	due := m.DueAt(session.Due{Space: space, Session: id}, now.Millis())
-	n.idle.mu.Lock()
-	defer n.idle.mu.Unlock()
-	if m.Visible() && n.idle.decide.Refused(due) {
+	o.idle.mu.Lock()
+	defer o.idle.mu.Unlock()
+	if m.Visible() && o.idle.decide.Refused(due) {
 		return true, nil
 	}
-	return n.idle.decide.Overdue(r, n.running(), now, due)
+	return o.idle.decide.Overdue(r, o.node.running(), now, due)
 }
 
-func (n *Node) noteRefused(space, id string, m *session.Head) {
-	n.idle.mu.Lock()
-	defer n.idle.mu.Unlock()
-	n.idle.decide.Refuse(session.Due{Space: space, Session: id, Version: m.Vector})
+func (o *overdueSessions) noteRefused(space, id string, m *session.Head) {
+	o.idle.mu.Lock()
+	defer o.idle.mu.Unlock()
+	o.idle.decide.Refuse(session.Due{Space: space, Session: id, Version: m.Vector})
 }
 
 // expireRefused writes the expiry of the sessions that were found overdue. In a space that the node may only read, they wait for
 // the core's expiry.
-func (n *Node) expireRefused(ctx context.Context) (failed error) {
-	n.idle.mu.Lock()
-	refusals := n.idle.decide.Refusals()
-	n.idle.mu.Unlock()
+func (o *overdueSessions) expireRefused(ctx context.Context) (failed error) {
+	o.idle.mu.Lock()
+	refusals := o.idle.decide.Refusals()
+	o.idle.mu.Unlock()
 	for _, due := range refusals {
-		if !n.readOnly(due.Space) {
-			failed = cmp.Or(failed, n.expireOverdue(ctx, &session.Command{Space: due.Space, Session: due.Session}))
+		if !o.node.readOnly(due.Space) {
+			failed = cmp.Or(failed, o.expireBefore(ctx, &session.Command{Space: due.Space, Session: due.Session}))
 		}
-		m, err := storeread.Value(n.View, func(r session.Reader) (*session.Head, error) { return session.HeadAt(r, due.Space, due.Session) })
+		m, err := storeread.Value(o.reads.View, func(r session.Reader) (*session.Head, error) { return session.HeadAt(r, due.Space, due.Session) })
 		failed = cmp.Or(failed, err)
 		if err == nil && (m == nil || !due.Version.Includes(m.Vector)) {
-			n.idle.mu.Lock()
-			n.idle.decide.Settle(due)
-			n.idle.mu.Unlock()
+			o.idle.mu.Lock()
+			o.idle.decide.Settle(due)
+			o.idle.mu.Unlock()
 		}
 	}
 	return failed
 }
 
-// findOverdue returns the head of a session if the session is overdue, and otherwise nil.
-func (n *Node) findOverdue(space, id string) (m *session.Head, err error) {
+// find returns the head of a session if the session is overdue, and otherwise nil.
+func (o *overdueSessions) find(space, id string) (m *session.Head, err error) {
 	var over bool
-	set := n.ahead.Load()
-	err = n.store.CachedView(func(r session.Reader, _ *readcache.View) (err error) { // each call of a turn comes here
+	set := o.reads.ahead.Load()
+	err = o.reads.store.CachedView(func(r session.Reader, _ *readcache.View) (err error) { // each call of a turn comes here
 		r = set.Over(r)
 		if m, err = session.HeadAt(r, space, id); err == nil {
-			over, err = n.timeIsOver(r, space, id, m)
+			over, err = o.timeIsOver(r, space, id, m)
 		}
 		return err
 	})
 	if errors.Is(err, session.ErrCorrupt) { // the call itself meets the damage, and has it mended
 		return nil, nil
 	}
-	if err != nil || !over || n.wholeness(space).Lacks() {
+	if err != nil || !over || o.node.wholeness(space).Lacks() {
 		return nil, err
 	}
-	n.noteRefused(space, id, m)
+	o.noteRefused(space, id, m)
 	return m, nil
 }
 
-// readable is [Node.carried] for the read of a session, or of the space if id is empty. It also refuses an overdue session.
-func (n *Node) readable(space, id string) error {
-	if err := n.carried(space); err != nil || id == "" {
-		return err
-	}
-	m, err := n.findOverdue(space, id)
-	if m != nil {
-		return session.ErrSessionExpired
-	}
-	return err
-}
-
-// expireOverdue writes the expiry of the session that a client's command is about, if that session is overdue. Otherwise
+// expireBefore writes the expiry of the session that a client's command is about, if that session is overdue. Otherwise
 // the command would bring back a session that reads have refused.
-func (n *Node) expireOverdue(ctx context.Context, cmd *session.Command) error {
+func (o *overdueSessions) expireBefore(ctx context.Context, cmd *session.Command) error {
 	if _, erases := cmd.Do.(session.EraseSession); erases {
 		return nil
 	}
-	m, err := n.findOverdue(cmd.Space, cmd.Session)
+	m, err := o.find(cmd.Space, cmd.Session)
 	if m == nil {
 		return err
 	}
-	expiry, _ := sweep.Expiry(session.Due{Space: cmd.Space, Session: cmd.Session, Idle: true, Version: m.Vector}, n.cfg.Name)
-	if err := (sweepHost{n, ctx}).Write(expiry); err != nil && !sweep.Settled(err) {
+	expiry, _ := sweep.Expiry(session.Due{Space: cmd.Space, Session: cmd.Session, Idle: true, Version: m.Vector}, o.name)
+	if err := o.node.writeOwn(ctx, expiry); err != nil && !sweep.Settled(err) {
 		return fmt.Errorf("expire session %s: %w", cmd.Session, err)
 	}
 	return nil

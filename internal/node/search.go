@@ -21,7 +21,7 @@ func (n *Node) Search(ctx context.Context, space string, q search.Query) (search
 	}
 	return n.searcher.Search(ctx, space, func() (answer search.Answer, err error) {
 		behind, set := n.Behind(space), n.ahead.Load() // first, as in show
-		overdue := n.overdueIn(space)
+		overdue := n.overdue.checkFor(space)
 		err = n.read(ctx, func(r session.Reader) (err error) {
 			s := search.Space{Source: n.searchSource(set.Over(r), space), Stored: r, Behind: behind}
 			s.Withheld = func(id string) (bool, error) { return set.RemovalWaits(r, n.cfg.Name, space, id) }

@@ -19,7 +19,7 @@ func (n *Node) Waiting(ctx context.Context, q waiting.Query) (page waiting.Page,
 	}
 	overdue := map[string]overdueCheck{}
 	for _, space := range q.Spaces {
-		overdue[space] = n.overdueIn(space)
+		overdue[space] = n.overdue.checkFor(space)
 	}
 	err = n.read(ctx, func(r session.Reader) (err error) {
 		s := waiting.Source{Shown: set.Over(r), Stored: r, Ahead: ahead}
