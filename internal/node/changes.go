@@ -303,7 +303,7 @@ func (n *Node) behind(ctx context.Context, space, id string, since vclock.Vector
 
 // changeFilter returns the filter for one read of changes by the client of a context.
 func (n *Node) changeFilter(ctx context.Context, r session.Reader, space string, overdue overdueCheck) (_ *changelog.Filter, err error) {
-	f := &changelog.Filter{Reader: r, Space: space, KeyClock: n.keyClock()}
+	f := &changelog.Filter{Reader: r, Space: space, KeyClock: n.expiredKeys.clock()}
 	f.Overdue = func(id string, m *session.Head) (bool, error) { return overdue(r, id, m) }
 	f.Lacks = func(id, file string) bool { return len(n.files.Missing(space, id, []string{file})) > 0 }
 	if feed := service.FeedOf(ctx); feed.Name != "" {

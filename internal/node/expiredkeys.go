@@ -8,10 +8,17 @@ import (
 	"github.com/causeway-sync/causeway/internal/sync/keyexpiry"
 )
 
-func (n *Node) keyClock() keyexpiry.Clock { return keyexpiry.ClockAt(time.Now(), n.ClockDispute()) }
+// expiredKeys hides the values of expired Redis keys from the clients of the other APIs.
+type expiredKeys struct {
+	reads        *storeReads
+	clockDispute func() time.Duration // see [Node.ClockDispute]
+}
 
-// keyCheck returns the check for the expired Redis keys of a session with this context, or nil if the session has no keys.
-func (n *Node) keyCheck(r session.Reader, space, id string, context []byte) (*keyexpiry.Check, error) {
+// clock returns the present time, by which keys expire.
+func (k *expiredKeys) clock() keyexpiry.Clock { return keyexpiry.ClockAt(time.Now(), k.clockDispute()) }
+
+// checkFor returns the check for the expired Redis keys of a session with this context, or nil if the session has no keys.
+func (k *expiredKeys) checkFor(r session.Reader, space, id string, context []byte) (*keyexpiry.Check, error) {
 	if !keyexpiry.MayHaveKeys(context) {
 		return nil, nil
 	}
@@ -19,36 +26,36 @@ func (n *Node) keyCheck(r session.Reader, space, id string, context []byte) (*ke
 	if m == nil || err != nil {
 		return nil, err
 	}
-	return &keyexpiry.Check{Source: &session.Source{Reader: r, Space: space, Session: id, Head: m}, Clock: n.keyClock()}, nil
+	return &keyexpiry.Check{Source: &session.Source{Reader: r, Space: space, Session: id, Head: m}, Clock: k.clock()}, nil
 }
 
-// hideExpiredKeys takes the values of expired Redis keys out of the document of the session that is stored under id.
-func (n *Node) hideExpiredKeys(r session.Reader, space, id string, doc *session.Document) error {
-	check, err := n.keyCheck(r, space, id, doc.Context)
+// hideInDocument takes the values of expired Redis keys out of the document of the session that is stored under id.
+func (k *expiredKeys) hideInDocument(r session.Reader, space, id string, doc *session.Document) error {
+	check, err := k.checkFor(r, space, id, doc.Context)
 	if check == nil {
 		return err
 	}
 	return check.HideInDocument(doc)
 }
 
-// hideExpiredKeysInCopy is hideExpiredKeys for a part of a copy.
-func (n *Node) hideExpiredKeysInCopy(r session.Reader, space, id string, part *session.Copy) error {
+// hideInCopy is hideInDocument for a part of a copy.
+func (k *expiredKeys) hideInCopy(r session.Reader, space, id string, part *session.Copy) error {
 	if part.Session == nil {
 		return nil
 	}
-	check, err := n.keyCheck(r, space, id, part.Session.Context)
+	check, err := k.checkFor(r, space, id, part.Session.Context)
 	if check == nil {
 		return err
 	}
 	return check.HideInCopy(part)
 }
 
-// hideExpiredKeysInAnswer is hideExpiredKeys for the answer to a write that is stored. doc may be nil.
-func (n *Node) hideExpiredKeysInAnswer(space, id string, doc *session.Document) error {
+// hideInAnswer is hideInDocument for the answer to a write that is stored. doc may be nil.
+func (k *expiredKeys) hideInAnswer(space, id string, doc *session.Document) error {
 	if doc == nil || !keyexpiry.MayHaveKeys(doc.Context) {
 		return nil
 	}
-	if err := n.look(func(r session.Reader) error { return n.hideExpiredKeys(r, space, id, doc) }); err != nil {
+	if err := k.reads.look(func(r session.Reader) error { return k.hideInDocument(r, space, id, doc) }); err != nil {
 		return fmt.Errorf("the write is stored, but its answer cannot be read: %w", err)
 	}
 	return nil

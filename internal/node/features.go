@@ -5,4 +5,5 @@ func (n *Node) connectFeatures() {
 	reads := &n.storeReads
 	n.upgrade = upgradeMark{role: n.role, freeing: n.cfg.Sync.Freeing(), update: n.sweepUpdate}
 	n.overdue = overdueSessions{name: n.cfg.Name, reads: reads, clock: n.clock, idle: &n.idle, node: n}
+	n.expiredKeys = expiredKeys{reads: reads, clockDispute: n.ClockDispute}
 }
