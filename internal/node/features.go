@@ -6,4 +6,5 @@ func (n *Node) connectFeatures() {
 	n.upgrade = upgradeMark{role: n.role, freeing: n.cfg.Sync.Freeing(), update: n.sweepUpdate}
 	n.overdue = overdueSessions{name: n.cfg.Name, reads: reads, clock: n.clock, idle: &n.idle, node: n}
 	n.expiredKeys = expiredKeys{reads: reads, clockDispute: n.ClockDispute}
+	n.vouchers = voucherKeeper{reads: reads, acks: n.acks, files: n.files, signers: n.cfg.VoucherSigners, node: n}
 }

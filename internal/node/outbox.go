@@ -42,7 +42,7 @@ func (n *Node) backlog(r session.Reader, heads vclock.Vector, s *service.SpaceSt
 	for origin, seq := range heads.All() {
 		feed := protocol.Feed{Space: s.Space, Origin: origin}
 		held := n.acks.stored(feed)
-		if held >= seq || n.unreturnable(feed) {
+		if held >= seq || n.vouchers.unreturnable(feed) {
 			continue
 		}
 		oldest = append(oldest, vclock.Dot{Origin: origin, Seq: held + 1})

@@ -22,7 +22,7 @@ func (h uplinkHost) Publish(p protocol.Publish) {
 			return h.tell(uplink.Failed(p.Feed, p.Attempt, protocol.Unknown))
 		}
 		pub, err := storeread.Value(s.node.View, func(r session.Reader) (*uplink.Publication, error) {
-			return uplink.ReadPublication(r, p, s.cfg.Compression(), s.node.frameToPublish)
+			return uplink.ReadPublication(r, p, s.cfg.Compression(), s.node.vouchers.frameToPublish)
 		})
 		if errors.Is(err, replica.ErrUnvouched) { // the core would refuse the frame; the status tells of it
 			return h.tell(uplink.Failed(p.Feed, p.Attempt, protocol.Rejected))
@@ -57,7 +57,7 @@ func (h uplinkHost) Publish(p protocol.Publish) {
 func (h uplinkHost) Ask(a protocol.AskSubject) {
 	s := h.s
 	if s.node.readOnly(a.Space) {
-		s.node.returns.begin(a.Feed)
+		s.node.vouchers.beginReturn(a.Feed)
 	}
 	s.Work(func(ctx context.Context) func() {
 		ctx, cancel := context.WithTimeout(ctx, uplink.SendTimeout)

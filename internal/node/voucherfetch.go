@@ -29,9 +29,17 @@ const (
 // voucherFetcher asks the core for the vouchers that no delivery has brought: for ops that were emptied since, that came
 // from a neighbour or under an earlier release, or whose signer was revoked.
 type voucherFetcher struct {
-	*Node
+	keeper  *voucherKeeper
+	reads   *storeReads
+	rights  func() trust.Identity
+	request func(ctx context.Context, subject string, data []byte) ([]byte, error) // see [Role.Request]
 	core    func() string
 	reaches func(space string) bool
+	node    interface {
+		mayRead(space string) bool
+		readOnly(space string) bool
+		Update(context.Context, func(session.Tx) error) error
+	}
 
 	asked   string                // the core node of the last look
 	swept   string                // the rights and signers for which all spaces were swept
@@ -46,9 +54,12 @@ type vouchRetry struct {
 // RunVouchers keeps the vouchers of an edge's read-only spaces complete, until ctx ends. core names the core node that
 // the edge is attached to, if any, and reaches reports whether its region serves a space.
 func (n *Node) RunVouchers(ctx context.Context, core func() string, reaches func(space string) bool) error {
-	v := &voucherFetcher{Node: n, core: core, reaches: reaches, retries: map[string]vouchRetry{}}
+	v := &voucherFetcher{
+		keeper: &n.vouchers, reads: &n.storeReads, rights: n.cfg.Rights, request: n.role.Request,
+		core: core, reaches: reaches, node: n, retries: map[string]vouchRetry{},
+	}
 	return lifecycle.Every(ctx, vouchEvery, func() {
-		if err := v.look(ctx); err != nil && ctx.Err() == nil {
+		if err := v.fetchMissing(ctx); err != nil && ctx.Err() == nil {
 			v.postpone("")
 			n.cfg.Log.Info("vouchers not fetched; trying again later", slog.Any("error", err))
 		}
@@ -62,16 +73,17 @@ func (v *voucherFetcher) postpone(key string) {
 
 func (v *voucherFetcher) waits(key string) bool { return time.Now().Before(v.retries[key].at) }
 
-func (v *voucherFetcher) look(ctx context.Context) error {
+// fetchMissing asks for the vouchers of each notice whose pause is over.
+func (v *voucherFetcher) fetchMissing(ctx context.Context) error {
 	if core := v.core(); core != v.asked {
 		v.asked = core
 		clear(v.retries)
 	}
-	signers, rights := v.voucherSigners(), v.cfg.Rights()
-	if err := v.offerReturnedFiles(ctx); err != nil || v.asked == "" || len(signers) == 0 || v.waits("") {
+	signers, rights := v.keeper.currentSigners(), v.rights()
+	if err := v.keeper.offerReturnedFiles(ctx); err != nil || v.asked == "" || len(signers) == 0 || v.waits("") {
 		return err
 	}
-	if terms := fmt.Sprint(rights.Spaces, signers); v.returns.newSpace.Swap(false) || terms != v.swept {
+	if terms := fmt.Sprint(rights.Spaces, signers); v.keeper.newSpace.Swap(false) || terms != v.swept {
 		v.swept = ""
 		if err := v.sweepSpaces(ctx, signers); err != nil {
 			return err
@@ -81,7 +93,7 @@ func (v *voucherFetcher) look(ctx context.Context) error {
 	if !slices.ContainsFunc(rights.Spaces, func(g trust.Grant) bool { return !g.Write }) {
 		return nil
 	}
-	notices, err := storeread.Value(v.View, func(r session.Reader) ([]session.Entry, error) {
+	notices, err := storeread.Value(v.reads.View, func(r session.Reader) ([]session.Entry, error) {
 		return storeread.EntriesAt(r, []byte(session.UnvouchedPrefixAll))
 	})
 	for _, notice := range notices {
@@ -98,18 +110,18 @@ func (v *voucherFetcher) look(ctx context.Context) error {
 // sweepSpaces writes a notice for every range of each read-only space that has not kept vouchers of these signers so far.
 func (v *voucherFetcher) sweepSpaces(ctx context.Context, signers []protocol.SignerID) error {
 	swept := fmt.Appendf(nil, "%x", signers)
-	spaces, err := storeread.Value(v.View, replica.Spaces)
+	spaces, err := storeread.Value(v.reads.View, replica.Spaces)
 	if err != nil {
 		return err
 	}
 	for _, space := range spaces {
 		key := session.KeepsVouchersKey(space)
-		kept, err := storeread.Value(v.View, func(r session.Reader) ([]byte, error) { return r.Get(key) })
+		kept, err := storeread.Value(v.reads.View, func(r session.Reader) ([]byte, error) { return r.Get(key) })
 		switch {
 		case err != nil:
-		case !v.readOnly(space) && kept != nil:
-			err = v.Update(ctx, func(tx session.Tx) error { return tx.Delete(key) })
-		case v.readOnly(space) && !bytes.Equal(kept, swept):
+		case !v.node.readOnly(space) && kept != nil:
+			err = v.node.Update(ctx, func(tx session.Tx) error { return tx.Delete(key) })
+		case v.node.readOnly(space) && !bytes.Equal(kept, swept):
 			err = v.sweepSpace(ctx, space, swept)
 		}
 		if err != nil {
@@ -120,7 +132,7 @@ func (v *voucherFetcher) sweepSpaces(ctx context.Context, signers []protocol.Sig
 }
 
 func (v *voucherFetcher) sweepSpace(ctx context.Context, space string, swept []byte) error {
-	heads, err := storeread.Value(v.View, func(r session.Reader) ([]protocol.FeedHead, error) { return replica.Heads(r, space) })
+	heads, err := storeread.Value(v.reads.View, func(r session.Reader) ([]protocol.FeedHead, error) { return replica.Heads(r, space) })
 	if err != nil {
 		return err
 	}
@@ -131,7 +143,7 @@ func (v *voucherFetcher) sweepSpace(ctx context.Context, space string, swept []b
 		}
 	}
 	for part := range slices.Chunk(keys, noticesAtOnce) {
-		err := v.Update(ctx, func(tx session.Tx) (err error) {
+		err := v.node.Update(ctx, func(tx session.Tx) (err error) {
 			for _, key := range part {
 				err = errors.Join(err, tx.Put(key, nil))
 			}
@@ -141,7 +153,7 @@ func (v *voucherFetcher) sweepSpace(ctx context.Context, space string, swept []b
 			return err
 		}
 	}
-	return v.Update(ctx, func(tx session.Tx) error { return tx.Put(session.KeepsVouchersKey(space), swept) })
+	return v.node.Update(ctx, func(tx session.Tx) error { return tx.Put(session.KeepsVouchersKey(space), swept) })
 }
 
 // settle fetches the vouchers that the range of a notice lacks, and deletes the notice when none is missing.
@@ -152,15 +164,15 @@ func (v *voucherFetcher) settle(ctx context.Context, key []byte, signers []proto
 	}
 	first := protocol.FeedSeq{Feed: protocol.Feed{Space: space, Origin: dot.Origin}, Seq: dot.Seq}
 	complete := func(r session.Reader) (bool, error) {
-		if !v.mayRead(space) || !v.readOnly(space) {
+		if !v.node.mayRead(space) || !v.node.readOnly(space) {
 			return true, nil
 		}
 		return replica.RangeVouched(r, first, signers)
 	}
 	v.postpone(string(key))
-	done, err := storeread.Value(v.View, complete)
+	done, err := storeread.Value(v.reads.View, complete)
 	if err != nil || !done && !v.reaches(space) {
-		return v.unlessDamage(err)
+		return v.reads.unlessDamage(err)
 	}
 	var vouchers []*protocol.Voucher
 	if !done {
@@ -168,7 +180,7 @@ func (v *voucherFetcher) settle(ctx context.Context, key []byte, signers []proto
 			return err
 		}
 	}
-	err = v.Update(ctx, func(tx session.Tx) (err error) {
+	err = v.node.Update(ctx, func(tx session.Tx) (err error) {
 		for _, voucher := range vouchers {
 			if err := replica.KeepVoucher(tx, first.Feed, voucher); err != nil {
 				return err
@@ -193,7 +205,7 @@ func (v *voucherFetcher) ask(ctx context.Context, first protocol.FeedSeq) (vouch
 	ctx, cancel := context.WithTimeout(ctx, vouchTimeout)
 	defer cancel()
 	var told trust.VouchTold
-	answer, err := v.role.Request(ctx, trust.VouchSubject, question)
+	answer, err := v.request(ctx, trust.VouchSubject, question)
 	if err == nil {
 		err = json.Unmarshal(answer, &told)
 	}

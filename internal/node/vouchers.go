@@ -10,6 +10,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/causeway-sync/causeway/internal/node/filekeeper"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/storeread"
@@ -18,8 +19,18 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// returns tracks the feeds that the core lacks in spaces that this edge may only read; see [protocol.Voucher].
-type returns struct {
+// voucherKeeper stores the vouchers of the spaces that this edge may only read; see [protocol.Voucher]. When the core lacks
+// ops of such a space, the keeper adds the vouchers to the frames that return them, and tracks those feeds.
+type voucherKeeper struct {
+	reads   *storeReads
+	acks    *coreAcks
+	files   *filekeeper.Keeper
+	signers func() []protocol.SignerID // [Config.VoucherSigners]; may be nil
+	node    interface {
+		readOnly(space string) bool
+		own(vclock.Origin) bool
+	}
+
 	newSpace atomic.Bool // ops have come to such a space, and the space does not keep vouchers yet
 
 	mu sync.Mutex // guards stuckAt
@@ -27,41 +38,41 @@ type returns struct {
 	stuckAt map[protocol.Feed]vclock.Seq
 }
 
-func (r *returns) note(f protocol.Feed, stuckAt vclock.Seq) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if r.stuckAt == nil {
-		r.stuckAt = map[protocol.Feed]vclock.Seq{}
+func (k *voucherKeeper) noteStuck(f protocol.Feed, stuckAt vclock.Seq) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	if k.stuckAt == nil {
+		k.stuckAt = map[protocol.Feed]vclock.Seq{}
 	}
-	r.stuckAt[f] = stuckAt
+	k.stuckAt[f] = stuckAt
 }
 
-// begin notes that the core may lack ops of a feed.
-func (r *returns) begin(f protocol.Feed) { r.note(f, r.stuck(f)) }
+// beginReturn notes that the core may lack ops of a feed.
+func (k *voucherKeeper) beginReturn(f protocol.Feed) { k.noteStuck(f, k.stuckOp(f)) }
 
-func (r *returns) stuck(f protocol.Feed) vclock.Seq {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return r.stuckAt[f]
+func (k *voucherKeeper) stuckOp(f protocol.Feed) vclock.Seq {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	return k.stuckAt[f]
 }
 
-func (r *returns) end(f protocol.Feed) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	delete(r.stuckAt, f)
+func (k *voucherKeeper) endReturn(f protocol.Feed) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	delete(k.stuckAt, f)
 }
 
-func (r *returns) feeds() []protocol.Feed {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return slices.SortedFunc(maps.Keys(r.stuckAt), protocol.Feed.Compare)
+func (k *voucherKeeper) returningFeeds() []protocol.Feed {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	return slices.SortedFunc(maps.Keys(k.stuckAt), protocol.Feed.Compare)
 }
 
-// keepVouchers stores the vouchers of the frames that were ingested in read-only spaces. A neighbour's frames have none.
-func (n *Node) keepVouchers(tx session.Tx, frames []*protocol.Frame, refused []error) error {
+// keep stores the vouchers of the frames that were ingested in read-only spaces. A neighbour's frames have none.
+func (k *voucherKeeper) keep(tx session.Tx, frames []*protocol.Frame, refused []error) error {
 	var taken []*protocol.Frame
 	for i, f := range frames {
-		if refused[i] == nil && n.readOnly(f.Space) {
+		if refused[i] == nil && k.node.readOnly(f.Space) {
 			taken = append(taken, f)
 		}
 	}
@@ -74,7 +85,7 @@ func (n *Node) keepVouchers(tx session.Tx, frames []*protocol.Frame, refused []e
 			return err
 		}
 		if keeps == nil {
-			n.returns.newSpace.Store(true)
+			k.newSpace.Store(true)
 		}
 	}
 	return replica.KeepVouchers(tx, taken)
@@ -82,45 +93,45 @@ func (n *Node) keepVouchers(tx session.Tx, frames []*protocol.Frame, refused []e
 
 // frameToPublish reads the frame that the uplink asks for. In a read-only space the frame has a voucher, or the error is
 // [replica.ErrUnvouched].
-func (n *Node) frameToPublish(r session.Reader, p protocol.Publish) (*protocol.Frame, error) {
+func (k *voucherKeeper) frameToPublish(r session.Reader, p protocol.Publish) (*protocol.Frame, error) {
 	f, err := replica.PublishFrame(r, p)
-	if f == nil || err != nil || !n.readOnly(p.Space) {
+	if f == nil || err != nil || !k.node.readOnly(p.Space) {
 		return f, err
 	}
-	f, err = replica.WithVoucher(r, f, p.From, n.voucherSigners())
+	f, err = replica.WithVoucher(r, f, p.From, k.currentSigners())
 	switch {
 	case errors.Is(err, replica.ErrUnvouched):
-		n.returns.note(p.Feed, p.From)
+		k.noteStuck(p.Feed, p.From)
 	case err == nil && f.To() > p.Through: // a fold of which the machine has not been told yet
 		return nil, nil
 	case err == nil:
-		n.returns.note(p.Feed, 0)
+		k.noteStuck(p.Feed, 0)
 	}
 	return f, err
 }
 
-func (n *Node) voucherSigners() []protocol.SignerID {
-	if n.cfg.VoucherSigners == nil {
+func (k *voucherKeeper) currentSigners() []protocol.SignerID {
+	if k.signers == nil {
 		return nil
 	}
-	return n.cfg.VoucherSigners()
+	return k.signers()
 }
 
 // unreturnable reports whether the next op that the core lacks of another node's feed has no voucher.
-func (n *Node) unreturnable(f protocol.Feed) bool {
-	return !n.own(f.Origin) && n.returns.stuck(f) == n.acks.stored(f)+1 && n.readOnly(f.Space)
+func (k *voucherKeeper) unreturnable(f protocol.Feed) bool {
+	return !k.node.own(f.Origin) && k.stuckOp(f) == k.acks.stored(f)+1 && k.node.readOnly(f.Space)
 }
 
 // reportUnreturnable reports the ops that this edge cannot return. They are no backlog, because waiting does not help.
-func (n *Node) reportUnreturnable(st *service.Status) error {
+func (k *voucherKeeper) reportUnreturnable(st *service.Status) error {
 	var spaces []string
 	var ops vclock.Seq
-	for _, f := range n.returns.feeds() {
-		head, err := n.headOf(f)
-		if err := n.unlessDamage(err); err != nil {
+	for _, f := range k.returningFeeds() {
+		head, err := k.headOf(f)
+		if err := k.reads.unlessDamage(err); err != nil {
 			return err
 		}
-		if held := n.acks.stored(f); n.unreturnable(f) && head.Seq > held {
+		if held := k.acks.stored(f); k.unreturnable(f) && head.Seq > held {
 			spaces, ops = append(spaces, f.Space), ops+head.Seq-held
 		}
 	}
@@ -131,24 +142,24 @@ func (n *Node) reportUnreturnable(st *service.Status) error {
 	return nil
 }
 
-func (n *Node) headOf(f protocol.Feed) (protocol.Head, error) {
-	return storeread.Value(n.View, func(r session.Reader) (protocol.Head, error) { return replica.HeadOf(r, f) })
+func (k *voucherKeeper) headOf(f protocol.Feed) (protocol.Head, error) {
+	return storeread.Value(k.reads.View, func(r session.Reader) (protocol.Head, error) { return replica.HeadOf(r, f) })
 }
 
 // offerReturnedFiles has the edge's files offered again when the core has got a feed back. The core takes a reader's
 // file only after the op that names it.
-func (n *Node) offerReturnedFiles(ctx context.Context) error {
-	for _, f := range n.returns.feeds() {
-		head, err := n.headOf(f)
+func (k *voucherKeeper) offerReturnedFiles(ctx context.Context) error {
+	for _, f := range k.returningFeeds() {
+		head, err := k.headOf(f)
 		if err := cmp.Or(err, ctx.Err()); err != nil {
 			return err
 		}
-		if n.acks.stored(f) < head.Seq {
+		if k.acks.stored(f) < head.Seq {
 			continue
 		}
-		n.returns.end(f)
-		if n.files.HasFilesOf(f.Space) {
-			n.files.Refill()
+		k.endReturn(f)
+		if k.files.HasFilesOf(f.Space) {
+			k.files.Refill()
 		}
 	}
 	return nil
