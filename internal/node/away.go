@@ -2,16 +2,23 @@ package node
 
 import (
 	"cmp"
+	"context"
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// awayWriters returns the edges that have ops in a session's version and are known to be away, sorted by name.
-func (n *Node) awayWriters(version vclock.Vector) (names []string) {
+// awayNodes tells clients which nodes do not sync at present, and so may have writes that this node lacks.
+type awayNodes struct {
+	role       Role
+	coreIsAway func() bool // reports whether the node is an edge that is not attached to its core
+}
+
+// writersOf returns the edges that have ops in a session's version and are known to be away, sorted by name.
+func (a *awayNodes) writersOf(version vclock.Vector) (names []string) {
 	for origin := range version.All() {
-		if n.role.IsAway(origin.Node()) {
+		if a.role.IsAway(origin.Node()) {
 			names = append(names, origin.Node())
 		}
 	}
@@ -20,8 +27,8 @@ func (n *Node) awayWriters(version vclock.Vector) (names []string) {
 }
 
 // reportAllEdges adds the edges of the other regions to a core node's status. An edge that reports there is not unheard.
-func (n *Node) reportAllEdges(st *service.Status) {
-	core, isCore := n.role.(CoreRole)
+func (a *awayNodes) reportAllEdges(st *service.Status) {
+	core, isCore := a.role.(CoreRole)
 	if !isCore || len(st.Regions) < 2 {
 		return
 	}
@@ -30,4 +37,28 @@ func (n *Node) reportAllEdges(st *service.Status) {
 		_, listed := slices.BinarySearchFunc(st.Edges, name, func(e service.EdgeStatus, name string) int { return cmp.Compare(e.Node, name) })
 		return listed
 	})
+}
+
+// AwaySites implements [service.Eraser].
+func (a *awayNodes) AwaySites(_ context.Context, space string) ([]service.AwaySite, error) {
+	return a.sitesOf([]string{space}), nil
+}
+
+// sitesOf lists the nodes that do not sync, and may write to one of the spaces. nil stands for all spaces.
+func (a *awayNodes) sitesOf(spaces []string) (away []service.AwaySite) {
+	core, isCore := a.role.(CoreRole)
+	if !isCore {
+		if a.coreIsAway() {
+			away = append(away, service.AwaySite{Node: "core"})
+		}
+		return away
+	}
+	edges := slices.DeleteFunc(core.Edges(), func(e service.EdgeStatus) bool { return e.State == service.EdgeConnected })
+	if spaces != nil {
+		edges = core.EdgesUsing(edges, spaces)
+	}
+	for _, e := range edges {
+		away = append(away, service.AwaySite{Node: e.Node, Site: e.Site, Contact: e.Contact})
+	}
+	return away
 }

@@ -9,7 +9,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/excerpt"
-	"github.com/causeway-sync/causeway/internal/sync/uplink"
 )
 
 // ListExport implements [service.Eraser]. A page ends after it has looked at q.Limit sessions.
@@ -52,7 +51,7 @@ func (n *Node) ListExport(ctx context.Context, q service.ExportQuery) (service.E
 func (n *Node) spacesToExport(ctx context.Context, q service.ExportQuery, gaps *service.ExportGaps) ([]string, error) {
 	gaps.Behind = n.Behind(q.Space)
 	if q.Space != "" {
-		gaps.Away = n.awaySites([]string{q.Space})
+		gaps.Away = n.awayNodes.sitesOf([]string{q.Space})
 		return []string{q.Space}, n.carried(q.Space)
 	}
 	spaces, notCovered, err := n.spacesToSearch(ctx, q.Readable)
@@ -63,37 +62,9 @@ func (n *Node) spacesToExport(ctx context.Context, q service.ExportQuery, gaps *
 	gaps.NotCovered = notCovered
 	switch {
 	case q.Readable("*"): // an edge may have a space that no other node knows yet
-		gaps.Away = n.awaySites(nil)
+		gaps.Away = n.awayNodes.sitesOf(nil)
 	case len(spaces) > 0:
-		gaps.Away = n.awaySites(spaces)
+		gaps.Away = n.awayNodes.sitesOf(spaces)
 	}
 	return spaces, nil
-}
-
-// AwaySites implements [service.Eraser].
-func (n *Node) AwaySites(_ context.Context, space string) ([]service.AwaySite, error) {
-	return n.awaySites([]string{space}), nil
-}
-
-// awaySites lists the nodes that do not sync, and may write to one of the spaces. nil stands for all spaces.
-func (n *Node) awaySites(spaces []string) (away []service.AwaySite) {
-	core, isCore := n.role.(CoreRole)
-	if !isCore {
-		attached := true
-		if n.uplink != nil {
-			n.uplink.call(func(u *uplink.Uplink) { attached = u.AttachedTo() != "" })
-		}
-		if !attached {
-			away = append(away, service.AwaySite{Node: "core"})
-		}
-		return away
-	}
-	edges := slices.DeleteFunc(core.Edges(), func(e service.EdgeStatus) bool { return e.State == service.EdgeConnected })
-	if spaces != nil {
-		edges = core.EdgesUsing(edges, spaces)
-	}
-	for _, e := range edges {
-		away = append(away, service.AwaySite{Node: e.Node, Site: e.Site, Contact: e.Contact})
-	}
-	return away
 }

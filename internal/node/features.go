@@ -7,4 +7,5 @@ func (n *Node) connectFeatures() {
 	n.overdue = overdueSessions{name: n.cfg.Name, reads: reads, clock: n.clock, idle: &n.idle, node: n}
 	n.expiredKeys = expiredKeys{reads: reads, clockDispute: n.ClockDispute}
 	n.vouchers = voucherKeeper{reads: reads, acks: n.acks, files: n.files, signers: n.cfg.VoucherSigners, node: n}
+	n.awayNodes = awayNodes{role: n.role, coreIsAway: func() bool { return n.uplink.isDetached() }}
 }

@@ -129,7 +129,7 @@ func (n *Node) SessionStatus(_ context.Context, space, id string) (s service.Ses
 		if s.Session, err = session.ShownName(r, space, id); err != nil {
 			return err
 		}
-		s.Version, s.Away = applied.String(), n.awayWriters(applied)
+		s.Version, s.Away = applied.String(), n.awayNodes.writersOf(applied)
 		return n.sessionBacklog(r, &s, id, applied)
 	})
 	s.AtCore = s.Pending == 0

@@ -131,6 +131,14 @@ func (s *Sync) call(do func(*uplink.Uplink)) {
 	s.asking.Store(s.loop.Peers.Asking())
 }
 
+// isDetached reports whether an edge's uplink is attached to no core node. s is nil at a node without an uplink.
+func (s *Sync) isDetached() (detached bool) {
+	if s != nil {
+		s.call(func(u *uplink.Uplink) { detached = u.AttachedTo() == "" })
+	}
+	return detached
+}
+
 // Input hands an input to the loop; it waits while the loop is behind, and
 // drops the input when Run has ended.
 func (s *Sync) Input(ctx context.Context, in protocol.EdgeInput) {
