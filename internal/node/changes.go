@@ -31,7 +31,7 @@ func (n *Node) Changes(ctx context.Context, space, id string, since vclock.Vecto
 	if err := n.readable(space, id); err != nil {
 		return nil, since, err
 	}
-	if err := n.checkFeed(ctx, space); err != nil { // below, an absent session is no error
+	if err := n.changeFeeds.checkFeed(ctx, space); err != nil { // below, an absent session is no error
 		return nil, since, err
 	}
 	b := session.Bounds{Count: limit, Bytes: maxChangesBytes}
