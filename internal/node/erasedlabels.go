@@ -17,23 +17,23 @@ import (
 type latestRequests map[session.Digest]service.ErasedLabel
 
 // ListErasedLabels implements [service.Eraser]. In each space it reads only the requests that arrived last.
-func (n *Node) ListErasedLabels(ctx context.Context, extent service.Extent, limit int) (service.ErasedLabels, error) {
+func (s *labelSearch) ListErasedLabels(ctx context.Context, extent service.Extent, limit int) (service.ErasedLabels, error) {
 	list := service.ErasedLabels{Labels: []service.ErasedLabel{}}
-	spaces, err := n.Spaces(ctx)
+	spaces, err := s.node.Spaces(ctx)
 	if err != nil {
 		return list, err
 	}
 	latest := latestRequests{}
 	if extent.IsAll() {
-		if err := n.read(ctx, latest.addClusterRequests); err != nil {
+		if err := s.reads.read(ctx, latest.addClusterRequests); err != nil {
 			return list, err
 		}
 	}
-	for _, space := range n.served(spaces) {
+	for _, space := range servedSpaces(s.role, spaces) {
 		if !extent.Has(space) {
 			continue
 		}
-		if err := n.read(ctx, func(r session.Reader) error { return latest.addSpace(r, space, limit+1) }); err != nil {
+		if err := s.reads.read(ctx, func(r session.Reader) error { return latest.addSpace(r, space, limit+1) }); err != nil {
 			return list, err
 		}
 	}

@@ -147,7 +147,7 @@ func (n *Node) StoreEverywhere(ctx context.Context, q erase.Everywhere, named []
 	}
 	return n.seen(n.store.Update(ctx, store.Erase, func(tx session.Tx) error {
 		spaces, err := replica.Spaces(tx) // in the commit: a space that comes later finds the request
-		return errors.Join(err, q.Store(tx, spaces, all), q.NoteFor(tx, n.served(named)))
+		return errors.Join(err, q.Store(tx, spaces, all), q.NoteFor(tx, servedSpaces(n.role, named)))
 	}))
 }
 
@@ -169,7 +169,7 @@ func (n *Node) WroteEverywhere(label session.Digest) (bool, error) {
 		if err != nil {
 			return false, err
 		}
-		for _, space := range n.served(spaces) {
+		for _, space := range servedSpaces(n.role, spaces) {
 			if unsent, err := n.hasUnsentRequest(r, space, label); err != nil || unsent {
 				return false, err
 			}
@@ -207,9 +207,4 @@ func (n *Node) EraseDueFor(ctx context.Context, label session.Digest) error {
 		}
 	}
 	return nil
-}
-
-// served returns those of the spaces that the node serves.
-func (n *Node) served(spaces []string) []string {
-	return slices.DeleteFunc(slices.Clone(spaces), func(space string) bool { return n.role.Regions().Serves(space) != nil })
 }

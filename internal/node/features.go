@@ -9,4 +9,5 @@ func (n *Node) connectFeatures() {
 	n.vouchers = voucherKeeper{reads: reads, acks: n.acks, files: n.files, signers: n.cfg.VoucherSigners, node: n}
 	n.awayNodes = awayNodes{role: n.role, coreIsAway: func() bool { return n.uplink.isDetached() }}
 	n.changeFeeds = changeFeeds{role: n.role, reads: reads, hub: &n.hub, started: n.started, node: n}
+	n.labelSearch = labelSearch{role: n.role, reads: reads, node: n}
 }

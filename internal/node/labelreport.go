@@ -81,7 +81,7 @@ func (n *Node) Tally(ctx context.Context, ask service.TallyAsk, counts func(spac
 		spaces = append(spaces, d.Space)
 	}
 	slices.Sort(spaces)
-	spaces = slices.DeleteFunc(n.served(slices.Compact(spaces)), func(space string) bool { return !counts(space) })
+	spaces = slices.DeleteFunc(servedSpaces(n.role, slices.Compact(spaces)), func(space string) bool { return !counts(space) })
 	requests := map[string][]erasure.SpaceRef{} // by the regions that are to be asked
 	for _, space := range spaces {
 		var one service.LabelReport

@@ -11,21 +11,31 @@ import (
 	"github.com/causeway-sync/causeway/internal/session/erase"
 )
 
+// labelSearch searches all spaces of this node: for a label, or for the requests to erase labels.
+type labelSearch struct {
+	role  Role
+	reads *storeReads
+	node  interface {
+		Spaces(context.Context) ([]string, error)
+		Behind(space string) bool
+	}
+}
+
 // FindLabel implements [service.Eraser]. It reads only this node's store, and names what that store cannot tell.
-func (n *Node) FindLabel(ctx context.Context, q service.LabelQuery) (service.LabelSpaces, error) {
+func (s *labelSearch) FindLabel(ctx context.Context, q service.LabelQuery) (service.LabelSpaces, error) {
 	found := service.LabelSpaces{Spaces: []string{}}
-	visible, notCovered, err := n.spacesToSearch(ctx, q.Visible)
+	visible, notCovered, err := s.spacesToSearch(ctx, q.Visible)
 	if err != nil {
 		return found, err
 	}
 	found.NotCovered = notCovered
-	if !isLinkedEdge(n.role) && n.Behind("") {
+	if !isLinkedEdge(s.role) && s.node.Behind("") {
 		found.NotCovered = append(found.NotCovered, service.OnItsWay)
 	}
 	label := session.LabelHash(q.Label)
 	for _, space := range visible {
 		var has bool
-		err := n.read(ctx, func(r session.Reader) (err error) {
+		err := s.reads.read(ctx, func(r session.Reader) (err error) {
 			has, err = spaceHasLabel(r, space, label, q.Erased)
 			return err
 		})
@@ -42,8 +52,8 @@ func (n *Node) FindLabel(ctx context.Context, q service.LabelQuery) (service.Lab
 }
 
 // spacesToSearch returns the spaces of this node that a client may see, and names the other spaces that may exist.
-func (n *Node) spacesToSearch(ctx context.Context, isVisible func(space string) bool) (visible, notCovered []string, _ error) {
-	all, err := n.Spaces(ctx)
+func (s *labelSearch) spacesToSearch(ctx context.Context, isVisible func(space string) bool) (visible, notCovered []string, _ error) {
+	all, err := s.node.Spaces(ctx)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -51,10 +61,10 @@ func (n *Node) spacesToSearch(ctx context.Context, isVisible func(space string) 
 	if len(visible) < len(all) {
 		notCovered = append(notCovered, "the spaces that the token may not read")
 	}
-	if len(n.role.Regions().Unserved()) > 0 {
+	if len(s.role.Regions().Unserved()) > 0 {
 		notCovered = append(notCovered, "the spaces that only other regions have")
 	}
-	if isLinkedEdge(n.role) {
+	if isLinkedEdge(s.role) {
 		notCovered = append(notCovered, service.NotAtAnEdge)
 	}
 	return visible, notCovered, nil
