@@ -11,14 +11,25 @@ import (
 	"github.com/causeway-sync/causeway/internal/session/excerpt"
 )
 
+// exportLister lists the sessions of an export, and says what the export may lack.
+type exportLister struct {
+	reads  *storeReads
+	labels *labelSearch
+	away   *awayNodes
+	node   interface {
+		carried(space string) error
+		Behind(space string) bool
+	}
+}
+
 // ListExport implements [service.Eraser]. A page ends after it has looked at q.Limit sessions.
-func (n *Node) ListExport(ctx context.Context, q service.ExportQuery) (service.ExportList, error) {
+func (e *exportLister) ListExport(ctx context.Context, q service.ExportQuery) (service.ExportList, error) {
 	list := service.ExportList{Sessions: []excerpt.Entry{}}
 	afterSpace, afterID, valid := strings.Cut(q.After, "/")
 	if q.After != "" && (!valid || !session.ValidName(afterSpace)) {
 		return list, fmt.Errorf("after is not the next of a page: %w", session.ErrInvalid)
 	}
-	spaces, err := n.spacesToExport(ctx, q, &list.ExportGaps)
+	spaces, err := e.spacesToExport(ctx, q, &list.ExportGaps)
 	if err != nil {
 		return list, err
 	}
@@ -29,7 +40,7 @@ func (n *Node) ListExport(ctx context.Context, q service.ExportQuery) (service.E
 			find.After = afterID
 		}
 		var found excerpt.Found
-		err := n.read(ctx, func(r session.Reader) (err error) {
+		err := e.reads.read(ctx, func(r session.Reader) (err error) {
 			found, err = excerpt.Find(r, space, find)
 			return err
 		})
@@ -48,13 +59,13 @@ func (n *Node) ListExport(ctx context.Context, q service.ExportQuery) (service.E
 }
 
 // spacesToExport returns the sorted spaces of a query, and fills in what the export may lack.
-func (n *Node) spacesToExport(ctx context.Context, q service.ExportQuery, gaps *service.ExportGaps) ([]string, error) {
-	gaps.Behind = n.Behind(q.Space)
+func (e *exportLister) spacesToExport(ctx context.Context, q service.ExportQuery, gaps *service.ExportGaps) ([]string, error) {
+	gaps.Behind = e.node.Behind(q.Space)
 	if q.Space != "" {
-		gaps.Away = n.awayNodes.sitesOf([]string{q.Space})
-		return []string{q.Space}, n.carried(q.Space)
+		gaps.Away = e.away.sitesOf([]string{q.Space})
+		return []string{q.Space}, e.node.carried(q.Space)
 	}
-	spaces, notCovered, err := n.spacesToSearch(ctx, q.Readable)
+	spaces, notCovered, err := e.labels.spacesToSearch(ctx, q.Readable)
 	if err != nil {
 		return nil, err
 	}
@@ -62,9 +73,9 @@ func (n *Node) spacesToExport(ctx context.Context, q service.ExportQuery, gaps *
 	gaps.NotCovered = notCovered
 	switch {
 	case q.Readable("*"): // an edge may have a space that no other node knows yet
-		gaps.Away = n.awayNodes.sitesOf(nil)
+		gaps.Away = e.away.sitesOf(nil)
 	case len(spaces) > 0:
-		gaps.Away = n.awayNodes.sitesOf(spaces)
+		gaps.Away = e.away.sitesOf(spaces)
 	}
 	return spaces, nil
 }

@@ -10,4 +10,5 @@ func (n *Node) connectFeatures() {
 	n.awayNodes = awayNodes{role: n.role, coreIsAway: func() bool { return n.uplink.isDetached() }}
 	n.changeFeeds = changeFeeds{role: n.role, reads: reads, hub: &n.hub, started: n.started, node: n}
 	n.labelSearch = labelSearch{role: n.role, reads: reads, node: n}
+	n.exportLister = exportLister{reads: reads, labels: &n.labelSearch, away: &n.awayNodes, node: n}
 }
