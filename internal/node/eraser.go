@@ -47,7 +47,7 @@ func (n *Node) PreviewErasure(ctx context.Context, q service.ErasureQuery) (p se
 	if err != nil || !isCore(n.role) {
 		return p, err
 	}
-	_, nodes, err := n.whoFinished(ctx, erasure.Ask{Space: q.Space})
+	_, nodes, err := n.erasureReporter.whoFinished(ctx, erasure.Ask{Space: q.Space})
 	for _, node := range nodes {
 		if !node.NoCopy {
 			p.Copies++

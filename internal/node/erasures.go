@@ -12,25 +12,43 @@ import (
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/migrate"
+	"github.com/causeway-sync/causeway/internal/sync/completeness"
 	"github.com/causeway-sync/causeway/internal/sync/erasure"
+	"github.com/causeway-sync/causeway/internal/sync/storeread"
 	"github.com/causeway-sync/causeway/protocol/peers"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
+// erasureReporter reports how far the nodes of the cluster are with the erasures of a space, or with those of a label.
+// It writes nothing.
+type erasureReporter struct {
+	name  string // of the node
+	role  Role
+	reads *storeReads
+	node  interface {
+		Spaces(context.Context) ([]string, error)
+		carried(space string) error
+		wholeness(space string) completeness.Wholeness
+		own(vclock.Origin) bool
+		CoreHolds(space string, d vclock.Dot) bool
+		Wall() time.Time
+	}
+}
+
 // Erasures implements [service.Erasures].
-func (n *Node) Erasures(ctx context.Context, q service.ErasureQuery) (page service.ErasuresPage, err error) {
-	if err := n.carried(q.Space); err != nil {
+func (er *erasureReporter) Erasures(ctx context.Context, q service.ErasureQuery) (page service.ErasuresPage, err error) {
+	if err := er.node.carried(q.Space); err != nil {
 		return page, err
 	}
 	var ask erasure.Ask
-	err = n.read(ctx, func(r session.Reader) (err error) {
+	err = er.reads.read(ctx, func(r session.Reader) (err error) {
 		page, ask, err = listErasures(r, q)
 		return err
 	})
 	if err != nil || len(page.Erasures) == 0 {
 		return page, err
 	}
-	regions, nodes, err := n.whoFinished(ctx, ask)
+	regions, nodes, err := er.whoFinished(ctx, ask)
 	if err != nil {
 		return page, err
 	}
@@ -39,13 +57,13 @@ func (n *Node) Erasures(ctx context.Context, q service.ErasureQuery) (page servi
 		if report.LabelHash != "" {
 			label, err := hex.DecodeString(report.LabelHash)
 			if err == nil {
-				err = n.markAwaited(nodes, i, session.Digest(label), q.Space)
+				err = er.markAwaited(nodes, i, session.Digest(label), q.Space)
 			}
 			if err != nil {
 				return page, err
 			}
 		}
-		report.Checked, report.OnlyHere = n.Wall().UTC(), isLinkedEdge(n.role)
+		report.Checked, report.OnlyHere = er.node.Wall().UTC(), isLinkedEdge(er.role)
 		noteStates(report, i, regions, nodes, q.ID != "")
 	}
 	return page, nil
@@ -99,16 +117,16 @@ func listErasures(r session.Reader, q service.ErasureQuery) (page service.Erasur
 }
 
 // whoFinished asks the cluster. An edge looks only at itself.
-func (n *Node) whoFinished(ctx context.Context, ask erasure.Ask) (regions []erasure.Region, nodes []erasure.Node, err error) {
-	if core, ok := n.role.(CoreRole); ok {
+func (er *erasureReporter) whoFinished(ctx context.Context, ask erasure.Ask) (regions []erasure.Region, nodes []erasure.Node, err error) {
+	if core, ok := er.role.(CoreRole); ok {
 		regions, err = core.Survey(ctx, ask)
 		for _, r := range regions {
 			nodes = append(nodes, r.Nodes...)
 		}
 		return regions, erasure.Merge(nodes), err
 	}
-	own := erasure.Node{Name: n.cfg.Name, Connected: true, Heard: n.Wall().UnixMilli()}
-	err = n.read(ctx, func(r session.Reader) error {
+	own := erasure.Node{Name: er.name, Connected: true, Heard: er.node.Wall().UnixMilli()}
+	err = er.reads.read(ctx, func(r session.Reader) error {
 		j, err := erasure.NewJudge(r, ask)
 		if err == nil {
 			own, err = j.Own(own, func(string) (bool, error) { return false, nil })
@@ -118,10 +136,15 @@ func (n *Node) whoFinished(ctx context.Context, ask erasure.Ask) (regions []eras
 	return nil, []erasure.Node{own}, err
 }
 
+// awaitedNodes is [session.AwaitedNodes].
+func (er *erasureReporter) awaitedNodes(space string, label session.Digest) ([]string, error) {
+	return storeread.Value(er.reads.View, func(r session.Reader) ([]string, error) { return session.AwaitedNodes(r, space, label) })
+}
+
 // markAwaited counts a node as unfinished with the i-th erasure of a question while a session awaits an op of that node.
-func (n *Node) markAwaited(nodes []erasure.Node, i int, label session.Digest, spaces ...string) error {
+func (er *erasureReporter) markAwaited(nodes []erasure.Node, i int, label session.Digest, spaces ...string) error {
 	for _, space := range spaces {
-		awaited, err := n.awaitedNodes(space, label)
+		awaited, err := er.awaitedNodes(space, label)
 		if err != nil {
 			return err
 		}
@@ -142,9 +165,10 @@ func noteStates(report *service.ErasureReport, i int, regions []erasure.Region, 
 		report.Finished = report.Finished && !erasure.Open(state)
 		report.Regions = append(report.Regions, service.ErasureRegion{Region: r.Name, State: state, Heard: heardAt(r.Heard)})
 	}
-	for _, n := range nodes {
-		shown := service.ErasureNode{Role: peers.Edge, Region: n.Region, State: n.State(i), Heard: heardAt(n.Heard)}
-		if shown.Node, shown.Key = n.Device(); n.Core {
+	for _, node := range nodes {
+		shown := service.ErasureNode{Role: peers.Edge, Region: node.Region, State: node.State(i), Heard: heardAt(node.Heard)}
+		shown.Node, shown.Key = node.Device()
+		if node.Core {
 			shown.Role = peers.Core
 		}
 		report.Finished = report.Finished && !erasure.Open(shown.State)

@@ -151,33 +151,6 @@ func (n *Node) StoreEverywhere(ctx context.Context, q erase.Everywhere, named []
 	}))
 }
 
-// WroteEverywhere reports whether no space of the region still waits for the cluster's request for a label, and the core holds
-// the ops that this node has written for that request.
-func (n *Node) WroteEverywhere(label session.Digest) (bool, error) {
-	return storeread.Value(n.View, func(r session.Reader) (bool, error) {
-		due, err := erase.DueErasures(r)
-		if err != nil {
-			return false, err
-		}
-		for _, d := range due {
-			waits, err := erase.LacksEverywhere(r, d.Space, label)
-			if err != nil || waits && n.role.Regions().Serves(d.Space) == nil {
-				return false, err
-			}
-		}
-		spaces, err := replica.Spaces(r)
-		if err != nil {
-			return false, err
-		}
-		for _, space := range servedSpaces(n.role, spaces) {
-			if unsent, err := n.hasUnsentRequest(r, space, label); err != nil || unsent {
-				return false, err
-			}
-		}
-		return true, nil
-	})
-}
-
 // EraseDueFor does at once what the sweep has yet to do about a label, in the spaces whose sessions have it. A restored core node
 // calls it before it serves clients, when the sweep does not erase yet.
 func (n *Node) EraseDueFor(ctx context.Context, label session.Digest) error {

@@ -11,4 +11,5 @@ func (n *Node) connectFeatures() {
 	n.changeFeeds = changeFeeds{role: n.role, reads: reads, hub: &n.hub, started: n.started, node: n}
 	n.labelSearch = labelSearch{role: n.role, reads: reads, node: n}
 	n.exportLister = exportLister{reads: reads, labels: &n.labelSearch, away: &n.awayNodes, node: n}
+	n.erasureReporter = erasureReporter{name: n.cfg.Name, role: n.role, reads: reads, node: n}
 }

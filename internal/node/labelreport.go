@@ -15,22 +15,24 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/erase"
 	"github.com/causeway-sync/causeway/internal/sync/erasure"
+	"github.com/causeway-sync/causeway/internal/sync/storeread"
+	"github.com/causeway-sync/causeway/protocol/replica"
 )
 
 // ReportLabel implements [service.Eraser].
-func (n *Node) ReportLabel(ctx context.Context, ask service.TallyAsk) (service.LabelReport, error) {
+func (er *erasureReporter) ReportLabel(ctx context.Context, ask service.TallyAsk) (service.LabelReport, error) {
 	var others []service.LabelReport
-	if core, ok := n.role.(CoreRole); ok && ask.Extent.IsAll() {
+	if core, ok := er.role.(CoreRole); ok && ask.Extent.IsAll() {
 		others = core.Tallies(ctx, ask) // first, because it says whether this region has the request in all spaces
 	}
-	report, err := n.Tally(ctx, ask, ask.Extent.Has)
+	report, err := er.Tally(ctx, ask, ask.Extent.Has)
 	if err != nil {
 		return report, err
 	}
 	for i := range others {
 		addTally(&report, &others[i])
 	}
-	report.OnlyHere, report.OnlyPermitted = isLinkedEdge(n.role), !ask.Extent.IsAll()
+	report.OnlyHere, report.OnlyPermitted = isLinkedEdge(er.role), !ask.Extent.IsAll()
 	if ask.Count {
 		report.DescribeCount()
 		return report, nil
@@ -41,11 +43,11 @@ func (n *Node) ReportLabel(ctx context.Context, ask service.TallyAsk) (service.L
 	switch {
 	case report.OnlyHere:
 		report.Finished, report.NotCovered = false, append(report.NotCovered, service.NotAtAnEdge)
-	case report.Request == nil && !report.OnlyPermitted && !n.role.Alone():
+	case report.Request == nil && !report.OnlyPermitted && !er.role.Alone():
 		report.NotCovered = append(report.NotCovered, "spaces whose first data arrives later, because nobody has asked for all spaces")
 	}
 	report.Finished = report.Finished && report.IsAsked()
-	if slices.ContainsFunc(report.Nodes, func(n service.ErasureNode) bool { return n.State == erasure.Revoked }) {
+	if slices.ContainsFunc(report.Nodes, func(node service.ErasureNode) bool { return node.State == erasure.Revoked }) {
 		report.NotCovered = append(report.NotCovered, "the disks of revoked devices")
 	}
 	report.NotCovered = append(report.NotCovered, "backups, exports, old data directories, and what change feeds have passed on")
@@ -54,16 +56,16 @@ func (n *Node) ReportLabel(ctx context.Context, ask service.TallyAsk) (service.L
 }
 
 // Tally reports on a label in some of the spaces that the node serves.
-func (n *Node) Tally(ctx context.Context, ask service.TallyAsk, counts func(space string) bool) (service.LabelReport, error) {
-	sum := service.LabelReport{LabelHash: hex.EncodeToString(ask.Label[:]), Checked: n.Wall().UTC(), Finished: true,
+func (er *erasureReporter) Tally(ctx context.Context, ask service.TallyAsk, counts func(space string) bool) (service.LabelReport, error) {
+	sum := service.LabelReport{LabelHash: hex.EncodeToString(ask.Label[:]), Checked: er.node.Wall().UTC(), Finished: true,
 		Regions: []service.ErasureRegion{}, Nodes: []service.ErasureNode{}, NotCovered: []string{}}
-	if w := n.wholeness(""); w.Lacks() {
-		sum.Finished, sum.NotCovered = false, append(sum.NotCovered, fmt.Sprintf("what %s lacks: %s", n.cfg.Name, w.Why))
-	} else if !ask.Count && !n.readsStreams(ctx) {
-		sum.Finished, sum.NotCovered = false, append(sum.NotCovered, fmt.Sprintf("what %s has yet to read from its streams", n.cfg.Name))
+	if w := er.node.wholeness(""); w.Lacks() {
+		sum.Finished, sum.NotCovered = false, append(sum.NotCovered, fmt.Sprintf("what %s lacks: %s", er.name, w.Why))
+	} else if !ask.Count && !er.readsStreams(ctx) {
+		sum.Finished, sum.NotCovered = false, append(sum.NotCovered, fmt.Sprintf("what %s has yet to read from its streams", er.name))
 	}
 	var due []erase.DueErasure
-	err := n.View(func(r session.Reader) (err error) {
+	err := er.reads.View(func(r session.Reader) (err error) {
 		if due, err = erase.DueErasures(r); err != nil {
 			return err
 		}
@@ -73,7 +75,7 @@ func (n *Node) Tally(ctx context.Context, ask service.TallyAsk, counts func(spac
 		}
 		return err
 	})
-	spaces, failed := n.Spaces(ctx)
+	spaces, failed := er.node.Spaces(ctx)
 	if err = errors.Join(err, failed); err != nil {
 		return sum, err
 	}
@@ -81,15 +83,15 @@ func (n *Node) Tally(ctx context.Context, ask service.TallyAsk, counts func(spac
 		spaces = append(spaces, d.Space)
 	}
 	slices.Sort(spaces)
-	spaces = slices.DeleteFunc(servedSpaces(n.role, slices.Compact(spaces)), func(space string) bool { return !counts(space) })
+	spaces = slices.DeleteFunc(servedSpaces(er.role, slices.Compact(spaces)), func(space string) bool { return !counts(space) })
 	requests := map[string][]erasure.SpaceRef{} // by the regions that are to be asked
 	for _, space := range spaces {
 		var one service.LabelReport
 		var latest erasure.Ref
-		err := n.read(ctx, func(r session.Reader) (err error) {
+		err := er.reads.read(ctx, func(r session.Reader) (err error) {
 			one, latest, err = tallySpace(r, space, ask, sum.Request != nil)
-			if err == nil && latest.ID != "" && !sum.Unsent && isLinkedEdge(n.role) {
-				sum.Unsent, err = n.hasUnsentRequest(r, space, ask.Label)
+			if err == nil && latest.ID != "" && !sum.Unsent && isLinkedEdge(er.role) {
+				sum.Unsent, err = er.hasUnsentRequest(r, space, ask.Label)
 			}
 			return err
 		})
@@ -98,37 +100,64 @@ func (n *Node) Tally(ctx context.Context, ask service.TallyAsk, counts func(spac
 		}
 		addTally(&sum, &one)
 		if latest.ID != "" {
-			regions := n.concerned(space)
+			regions := er.concerned(space)
 			requests[regions] = append(requests[regions], erasure.SpaceRef{Space: space, Ref: latest})
 		}
 	}
-	return sum, n.survey(ctx, &sum, ask.Label, requests)
+	return sum, er.survey(ctx, &sum, ask.Label, requests)
+}
+
+// WroteEverywhere reports whether no space of the region still waits for the cluster's request for a label, and the core holds
+// the ops that this node has written for that request.
+func (er *erasureReporter) WroteEverywhere(label session.Digest) (bool, error) {
+	return storeread.Value(er.reads.View, func(r session.Reader) (bool, error) {
+		due, err := erase.DueErasures(r)
+		if err != nil {
+			return false, err
+		}
+		for _, d := range due {
+			waits, err := erase.LacksEverywhere(r, d.Space, label)
+			if err != nil || waits && er.role.Regions().Serves(d.Space) == nil {
+				return false, err
+			}
+		}
+		spaces, err := replica.Spaces(r)
+		if err != nil {
+			return false, err
+		}
+		for _, space := range servedSpaces(er.role, spaces) {
+			if unsent, err := er.hasUnsentRequest(r, space, label); err != nil || unsent {
+				return false, err
+			}
+		}
+		return true, nil
+	})
 }
 
 // hasUnsentRequest reports whether this node has written a request for a label into a space, which the core does not hold yet.
-func (n *Node) hasUnsentRequest(r session.Reader, space string, label session.Digest) (bool, error) {
+func (er *erasureReporter) hasUnsentRequest(r session.Reader, space string, label session.Digest) (bool, error) {
 	requests, err := session.InForceAt(r, space, label)
-	return slices.ContainsFunc(requests, func(q session.InForce) bool { return n.own(q.Dot.Origin) && !n.CoreHolds(space, q.Dot) }), err
+	return slices.ContainsFunc(requests, func(q session.InForce) bool { return er.node.own(q.Dot.Origin) && !er.node.CoreHolds(space, q.Dot) }), err
 }
 
 // readsStreams has a core node read what its streams hold now, and reports whether that has worked. An edge has no streams.
-func (n *Node) readsStreams(ctx context.Context) bool {
+func (er *erasureReporter) readsStreams(ctx context.Context) bool {
 	ctx, cancel := context.WithTimeout(ctx, compareWithin)
 	defer cancel()
-	core, ok := n.role.(CoreRole)
+	core, ok := er.role.(CoreRole)
 	return !ok || core.Level(ctx)
 }
 
 // concerned names the regions that have or had a space.
-func (n *Node) concerned(space string) string {
-	if core, ok := n.role.(CoreRole); ok {
+func (er *erasureReporter) concerned(space string) string {
+	if core, ok := er.role.(CoreRole); ok {
 		return strings.Join(core.Concerned(space), " ")
 	}
 	return ""
 }
 
 // survey adds the states of the regions and nodes to a report. It asks once for all spaces that the same regions have.
-func (n *Node) survey(ctx context.Context, sum *service.LabelReport, label session.Digest, requests map[string][]erasure.SpaceRef) error {
+func (er *erasureReporter) survey(ctx context.Context, sum *service.LabelReport, label session.Digest, requests map[string][]erasure.SpaceRef) error {
 	keys := session.SortedKeys(requests)
 	each := make([]service.ErasureReport, len(keys))
 	surveys, ctx := errgroup.WithContext(ctx)
@@ -136,9 +165,9 @@ func (n *Node) survey(ctx context.Context, sum *service.LabelReport, label sessi
 	for i, key := range keys {
 		surveys.Go(func() error {
 			ask := erasure.AskAbout(label, requests[key])
-			regions, nodes, err := n.whoFinished(ctx, ask)
+			regions, nodes, err := er.whoFinished(ctx, ask)
 			if err == nil {
-				err = n.markAwaited(nodes, 0, label, ask.Spaces()...)
+				err = er.markAwaited(nodes, 0, label, ask.Spaces()...)
 			}
 			noteStates(&each[i], 0, regions, nodes, true)
 			return err
