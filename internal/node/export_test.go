@@ -57,6 +57,12 @@ func (n *Node) KeepsRecent(space string) bool { return n.store.FrontOf(space) !=
 // FillRecent reads the front of a space's list into memory.
 func (n *Node) FillRecent(ctx context.Context, space string) { n.store.Fill(ctx, space) }
 
+// EstimateFreeable says how many sessions and bytes retention would free.
+func EstimateFreeable(ctx context.Context, r session.Reader) (sessions, bytes uint64, err error) {
+	found, err := estimateFreeable(ctx, r)
+	return found.sessions, found.bytes, err
+}
+
 // SweepAt sweeps as if the node had been running for each of the times.
 func (n *Node) SweepAt(ctx context.Context, times ...time.Duration) {
 	h := &timedSweep{sweepHost: sweepHost{n, ctx}}

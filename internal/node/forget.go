@@ -94,8 +94,8 @@ func (rr *retentionReport) status(kept string) *service.RetentionStatus {
 	return &s
 }
 
-// estimateFreeable keeps the status supplied with what retention would free, so that a status call reads nothing for it.
-func (rr *retentionReport) estimateFreeable(ctx context.Context) error {
+// runEstimates keeps the status supplied with what retention would free, so that a status call reads nothing for it.
+func (rr *retentionReport) runEstimates(ctx context.Context) error {
 	var commit uint64 // that the last estimate saw
 	for pause := rr.cfg.Sweep; ; {
 		if err := lifecycle.Pause(ctx, pause); err != nil {
@@ -105,17 +105,17 @@ func (rr *retentionReport) estimateFreeable(ctx context.Context) error {
 		if now == commit {
 			continue
 		}
-		found, err := storeread.Value(rr.view, func(r session.Reader) (FreeableEstimate, error) { return EstimateFreeable(ctx, r) })
-		commit, pause = now, max(rr.cfg.Sweep, found.Pause())
+		found, err := storeread.Value(rr.view, func(r session.Reader) (freeableEstimate, error) { return estimateFreeable(ctx, r) })
+		commit, pause = now, max(rr.cfg.Sweep, found.pauseBeforeNext())
 		switch {
 		case ctx.Err() != nil:
 		case err != nil:
 			rr.cfg.Log.Warn("not known what retention would free", slog.Any("error", err))
 			pause = max(pause, time.Minute)
-		case found.Sessions == 0:
+		case found.sessions == 0:
 			rr.freeable.Store(nil)
 		default:
-			rr.freeable.Store(&service.FreeableStatus{Sessions: found.Sessions, Bytes: found.Bytes, At: rr.wall().UTC()})
+			rr.freeable.Store(&service.FreeableStatus{Sessions: found.sessions, Bytes: found.bytes, At: rr.wall().UTC()})
 		}
 	}
 }

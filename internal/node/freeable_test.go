@@ -23,12 +23,12 @@ func TestFreeableCountsOnlySessionsThatAreOver(t *testing.T) {
 		}
 	}
 	write(t, n, "s0", session.EraseSession{})
-	var found node.FreeableEstimate
+	var sessions, bytes uint64
 	err := n.View(func(r session.Reader) (err error) {
-		found, err = node.EstimateFreeable(t.Context(), r)
+		sessions, bytes, err = node.EstimateFreeable(t.Context(), r)
 		return err
 	})
-	if err != nil || found.Sessions != 3 || found.Bytes < 3*size || found.Bytes > 4*size {
-		t.Errorf("%+v, %v; want 3 sessions of a little more than %d bytes", found, err, size)
+	if err != nil || sessions != 3 || bytes < 3*size || bytes > 4*size {
+		t.Errorf("%d sessions of %d bytes, %v; want 3 sessions of a little more than %d bytes", sessions, bytes, err, size)
 	}
 }
