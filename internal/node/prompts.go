@@ -10,22 +10,23 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 )
 
-// This file remembers which history a node has last shown for Anthropic's API, and writes that into the answer when
+// maxPromptSessions bounds [shownPrompts] to about 10 MB. A session is needed only from its view to its answer.
+const maxPromptSessions = 50_000
+
+// shownPrompts remembers which history a node has last shown for Anthropic's API, and writes that into the answer when
 // a client stores it. The model view then knows whether the answer's signed thinking may go back.
 //
 // The memory is lost at a restart, and knows nothing of views at other nodes. Such answers have no record, and the model
 // view judges them by the shape of the conversation.
-
-// maxSessions bounds the memory to about 10 MB. A session is needed only from its view to its answer.
-const maxSessions = 50_000
-
-// shownPrompts is the memory of one node. The zero value is empty, and is safe for concurrent use.
+//
+// The zero value is empty, and is safe for concurrent use.
 type shownPrompts struct {
 	mu       sync.Mutex
 	sessions *simplelru.LRU
 }
 
-type key struct{ space, session string }
+// promptKey names a session in [shownPrompts].
+type promptKey struct{ space, session string }
 
 // shownViews is what was shown of one session.
 type shownViews struct {
@@ -35,30 +36,31 @@ type shownViews struct {
 	answered bool            // one of them has an answer
 }
 
-// of returns the record of a session, or nil. The caller holds the lock.
-func (s *shownPrompts) of(space, id string) *shownViews {
+// viewsOf returns the record of a session, or nil. The caller holds the lock.
+func (s *shownPrompts) viewsOf(space, id string) *shownViews {
 	if s.sessions == nil {
 		return nil
 	}
-	found, _ := s.sessions.Get(key{space, id})
+	found, _ := s.sessions.Get(promptKey{space, id})
 	v, _ := found.(*shownViews)
 	return v
 }
 
-// Note remembers a page that ends a conversation.
-func (s *shownPrompts) Note(space, id string, page *session.ModelPage) {
+// noteShown remembers a page that ends a conversation.
+func (s *shownPrompts) noteShown(space, id string, page *session.ModelPage) {
 	prompt := modelapi.Prompt(page.Prompt)
 	if prompt == modelapi.Unrecorded {
 		return
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	v := s.of(space, id)
+	v := s.viewsOf(space, id)
 	if v == nil {
-		if v = new(shownViews); s.sessions == nil {
-			s.sessions, _ = simplelru.NewLRU(maxSessions, nil) // it fails only for a size below 1
+		v = new(shownViews)
+		if s.sessions == nil {
+			s.sessions, _ = simplelru.NewLRU(maxPromptSessions, nil) // it fails only for a size below 1
 		}
-		s.sessions.Add(key{space, id}, v)
+		s.sessions.Add(promptKey{space, id}, v)
 	}
 	v.latest = prompt
 	switch {
@@ -66,14 +68,15 @@ func (s *shownPrompts) Note(space, id string, page *session.ModelPage) {
 	case v.answered || v.waiting == 0:
 		v.asked, v.waiting, v.answered = prompt, 1, false
 	default:
-		if v.waiting++; v.asked != prompt {
+		v.waiting++
+		if v.asked != prompt {
 			v.asked = modelapi.Ambiguous
 		}
 	}
 }
 
-// answering returns the messages of a command that appends an answer, and else nil.
-func answering(cmd *session.Command) []session.Draft {
+// draftsWithAnswer returns the messages of a command that appends an answer, and else nil.
+func draftsWithAnswer(cmd *session.Command) []session.Draft {
 	if do, appends := cmd.Do.(session.Append); appends && slices.ContainsFunc(do.Messages, isAnswer) {
 		return do.Messages
 	}
@@ -82,16 +85,16 @@ func answering(cmd *session.Command) []session.Draft {
 
 func isAnswer(d session.Draft) bool { return modelapi.RoleFor(d.Role) == modelapi.Assistant }
 
-// Mark returns the command with what its author was shown, if it appends an answer. An append that begins with a
+// markAnswer returns the command with what its author was shown, if it appends an answer. An append that begins with a
 // question comes from a program that has added that question to the latest view.
-func (s *shownPrompts) Mark(cmd session.Command) session.Command {
-	drafts := answering(&cmd)
+func (s *shownPrompts) markAnswer(cmd session.Command) session.Command {
+	drafts := draftsWithAnswer(&cmd)
 	if drafts == nil {
 		return cmd
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	v := s.of(cmd.Space, cmd.Session)
+	v := s.viewsOf(cmd.Space, cmd.Session)
 	if v == nil || isAnswer(drafts[0]) && v.waiting == 0 || !isAnswer(drafts[0]) && v.latest == modelapi.Unrecorded {
 		return cmd
 	}
@@ -99,21 +102,22 @@ func (s *shownPrompts) Mark(cmd session.Command) session.Command {
 	for i := range drafts {
 		drafts[i].Prompt = uint64(modelapi.Continued)
 	}
-	if drafts[0].Prompt = uint64(v.latest); isAnswer(drafts[0]) {
+	drafts[0].Prompt = uint64(v.latest)
+	if isAnswer(drafts[0]) {
 		drafts[0].Prompt = uint64(v.asked)
 	}
 	cmd.Do = session.Append{Messages: drafts}
 	return cmd
 }
 
-// Stored notes that a command has been carried out.
-func (s *shownPrompts) Stored(cmd *session.Command) {
-	if answering(cmd) == nil {
+// noteStored notes that a command has been carried out. If the command appends an answer, one view fewer waits.
+func (s *shownPrompts) noteStored(cmd *session.Command) {
+	if draftsWithAnswer(cmd) == nil {
 		return
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if v := s.of(cmd.Space, cmd.Session); v != nil {
+	if v := s.viewsOf(cmd.Space, cmd.Session); v != nil {
 		v.latest, v.waiting, v.answered = modelapi.Unrecorded, max(v.waiting-1, 0), true
 	}
 }
