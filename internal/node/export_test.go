@@ -51,11 +51,14 @@ func (n *Node) LookByRedis(ctx context.Context, space string, read func(session.
 	return KeyStore{n}.Look(ctx, space, read)
 }
 
+// RecentSpaces is the most spaces for which a node keeps the front of the list.
+const RecentSpaces = maxRecentFronts
+
 // KeepsRecent reports whether the front of a space's list is in memory.
-func (n *Node) KeepsRecent(space string) bool { return n.store.FrontOf(space) != nil }
+func (n *Node) KeepsRecent(space string) bool { return n.store.frontOf(space) != nil }
 
 // FillRecent reads the front of a space's list into memory.
-func (n *Node) FillRecent(ctx context.Context, space string) { n.store.Fill(ctx, space) }
+func (n *Node) FillRecent(ctx context.Context, space string) { n.store.fillFront(ctx, space) }
 
 // EstimateFreeable says how many sessions and bytes retention would free.
 func EstimateFreeable(ctx context.Context, r session.Reader) (sessions, bytes uint64, err error) {

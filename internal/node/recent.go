@@ -14,21 +14,21 @@ import (
 // This file keeps the front of a crowded space's list of sessions in memory, so that listing the most recently
 // active sessions does not read them all. It wraps the store, to see every write.
 
-// RecentSpaces is of how many spaces a node keeps the front of the list by activity, some 200 KB each.
-const RecentSpaces = 32
+// maxRecentFronts bounds the number of spaces whose fronts a node keeps. A front takes some 200 KB.
+const maxRecentFronts = 32
 
 // recentStore is the node's store. For spaces with many active sessions that somebody lists, it keeps a
 // [listing.Recent] and shows it every write. A node without such a space pays nothing.
 type recentStore struct {
 	*deleted.Store
-	wanted  chan string // spaces for RunFills
+	wanted  chan string // spaces for runFills
 	watches atomic.Bool // recents is not empty
 
-	mu      sync.Mutex     // guards what follows, and each Front
-	recents []*recentFront // the one that was listed last stands last
+	mu      sync.Mutex     // guards what follows, and each front
+	recents []*recentFront // the front that was used last stands last
 }
 
-// recentFront is what is kept of one space.
+// recentFront is the front of one space's list: its most recently active sessions.
 type recentFront struct {
 	listing.Recent
 	space  string
@@ -77,8 +77,8 @@ func (t *watchedTx) AvailableBuffer() []byte {
 	return nil
 }
 
-// take removes what is kept of a space and gives it, or nil. The caller has mu.
-func (s *recentStore) take(space string) *recentFront {
+// removeFront removes the front of a space and returns it, or nil. The caller holds mu.
+func (s *recentStore) removeFront(space string) *recentFront {
 	for i, r := range s.recents {
 		if r.space == space {
 			s.recents = append(s.recents[:i], s.recents[i+1:]...)
@@ -88,22 +88,24 @@ func (s *recentStore) take(space string) *recentFront {
 	return nil
 }
 
-// FrontOf gives what is kept of a space, nil if it is not filled. It is called before the snapshot of a list is taken.
-func (s *recentStore) FrontOf(space string) *recentFront {
+// frontOf returns the front of a space, or nil if none is filled. A list calls it before it takes its snapshot.
+func (s *recentStore) frontOf(space string) *recentFront {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	r := s.take(space)
+	r := s.removeFront(space)
 	if r == nil {
 		return nil
 	}
-	if s.recents = append(s.recents, r); !r.filled {
+	s.recents = append(s.recents, r)
+	if !r.filled {
 		return nil
 	}
 	return r
 }
 
-// CopyOf is called after the snapshot is taken, so that the copy knows all writes in it. r may be nil.
-func (s *recentStore) CopyOf(r *recentFront) listing.Recent {
+// copyFront copies a front, which may be nil. A list calls it after it has taken its snapshot, so that the copy knows all
+// writes in the snapshot.
+func (s *recentStore) copyFront(r *recentFront) listing.Recent {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if r == nil || !r.filled {
@@ -112,33 +114,34 @@ func (s *recentStore) CopyOf(r *recentFront) listing.Recent {
 	return r.Recent
 }
 
-// Want has the front of a list read, unless one is being read: a later list asks again.
-func (s *recentStore) Want(space string) {
+// requestFill asks runFills for the front of a space. While another front is being filled, the request is dropped, and a
+// later list asks again.
+func (s *recentStore) requestFill(space string) {
 	select {
 	case s.wanted <- space:
 	default:
 	}
 }
 
-// RunFills reads what lists want, until ctx ends. They do not do it themselves, as it waits for a commit.
-func (s *recentStore) RunFills(ctx context.Context) error {
+// runFills fills the requested fronts, until ctx ends. Lists do not fill a front themselves, because that waits for a commit.
+func (s *recentStore) runFills(ctx context.Context) error {
 	for {
 		select {
 		case space := <-s.wanted:
-			s.Fill(ctx, space)
+			s.fillFront(ctx, space)
 		case <-ctx.Done():
 			return nil
 		}
 	}
 }
 
-// Fill starts to watch a space anew. After an error lists go on without it, and ask again.
-func (s *recentStore) Fill(ctx context.Context, space string) {
+// fillFront starts a new front for a space, and reads it from the store. After an error, lists go on without the front, and ask again.
+func (s *recentStore) fillFront(ctx context.Context, space string) {
 	r := &recentFront{space: space}
 	s.mu.Lock()
-	old := s.take(space)
-	if len(s.recents) == RecentSpaces {
-		old = s.take(s.recents[0].space)
+	old := s.removeFront(space)
+	if len(s.recents) == maxRecentFronts {
+		old = s.removeFront(s.recents[0].space)
 	}
 	if old != nil {
 		old.filled = false // it sees no more writes
@@ -146,7 +149,7 @@ func (s *recentStore) Fill(ctx context.Context, space string) {
 	s.recents = append(s.recents, r)
 	s.mu.Unlock()
 	s.watches.Store(true)
-	if s.Update(ctx, store.Sync, func(session.Tx) error { return nil }) != nil { // behind all that r has not seen
+	if s.Update(ctx, store.Sync, func(session.Tx) error { return nil }) != nil { // waits for the writes that r has not seen
 		return
 	}
 	_ = s.View(func(snapshot session.Reader) error { // lists meet the same damage, and have it repaired
