@@ -2,7 +2,9 @@ package node
 
 import (
 	"context"
+	"sync/atomic"
 
+	"github.com/causeway-sync/causeway/internal/node/filekeeper"
 	"github.com/causeway-sync/causeway/internal/node/largevalue"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
@@ -10,13 +12,27 @@ import (
 	"github.com/causeway-sync/causeway/internal/session/waiting"
 )
 
+// approvalLister lists the approvals of a session, and the sessions that wait for a person.
+type approvalLister struct {
+	reads   *storeReads
+	files   *filekeeper.Keeper
+	overdue *overdueSessions
+	node    interface {
+		carried(space string) error
+		readable(space, id string) error
+		Behind(space string) bool
+	}
+
+	summaries atomic.Value // the [waiting.Summaries] of the latest waiting list
+}
+
 // Approvals implements [service.Service].
-func (n *Node) Approvals(ctx context.Context, space, id string, open bool) (list []approvals.Approval, err error) {
-	if err := n.readable(space, id); err != nil {
+func (a *approvalLister) Approvals(ctx context.Context, space, id string, open bool) (list []approvals.Approval, err error) {
+	if err := a.node.readable(space, id); err != nil {
 		return nil, err
 	}
-	err = largevalue.Read(ctx, n.files, space, func(x *largevalue.Reader) error {
-		err := n.look(func(r session.Reader) (err error) {
+	err = largevalue.Read(ctx, a.files, space, func(x *largevalue.Reader) error {
+		err := a.reads.look(func(r session.Reader) (err error) {
 			list, err = approvals.List(r, space, id, open)
 			return err
 		})
@@ -30,12 +46,12 @@ func (n *Node) Approvals(ctx context.Context, space, id string, open bool) (list
 
 // expandApprovals puts the large values into the approvals of a waiting list. A placeholder stands for a value whose file is
 // missing, so that one session holds up no other.
-func (n *Node) expandApprovals(ctx context.Context, waiters []waiting.Waiter) error {
+func (a *approvalLister) expandApprovals(ctx context.Context, waiters []waiting.Waiter) error {
 	ctx = service.WithMarks(ctx, 0)
 	for i := range waiters {
 		w := &waiters[i]
 		for j := range w.Approvals {
-			if _, err := largevalue.ExpandTexts(ctx, n.files, w.Space, w.StoredID(), w.Approvals[j].Texts()); err != nil {
+			if _, err := largevalue.ExpandTexts(ctx, a.files, w.Space, w.StoredID(), w.Approvals[j].Texts()); err != nil {
 				return err
 			}
 		}
