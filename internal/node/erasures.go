@@ -106,7 +106,8 @@ func listErasures(r session.Reader, q service.ErasureQuery) (page service.Erasur
 		count := log.Sessions(e)
 		report := service.ErasureReport{ID: e.Dot.String(), Space: q.Space, Sessions: count.Sessions, Shared: count.Shared,
 			Actor: e.Actor, Subject: e.Subject, Node: e.Dot.Origin.Node(), At: e.At.Time().UTC()}
-		if report.Session = e.Name(); e.Session == "" {
+		report.Session = e.Name()
+		if e.Session == "" {
 			report.LabelKey, report.LabelHash = e.Key, hex.EncodeToString(e.Label[:])
 		} else if e.Cause != (vclock.Dot{}) {
 			report.Cause = e.Cause.String()
@@ -172,7 +173,8 @@ func noteStates(report *service.ErasureReport, i int, regions []erasure.Region, 
 			shown.Role = peers.Core
 		}
 		report.Finished = report.Finished && !erasure.Open(shown.State)
-		if report.States[shown.State]++; each {
+		report.States[shown.State]++
+		if each {
 			report.Nodes = append(report.Nodes, shown)
 		}
 	}

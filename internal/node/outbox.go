@@ -160,7 +160,8 @@ func (n *Node) sessionBacklog(r session.Reader, s *service.SessionStatus, id str
 			return err
 		}
 		shown, err := core.Has(d)
-		if shown = shown && !slices.Contains(withFiles, d); err == nil && (!shown || !stored.Covers(d)) {
+		shown = shown && !slices.Contains(withFiles, d)
+		if err == nil && (!shown || !stored.Covers(d)) {
 			err = unsent(r, s, d, shown)
 		}
 		if err != nil {
@@ -190,7 +191,8 @@ func unsent(r session.Reader, s *service.SessionStatus, d vclock.Dot, atCore boo
 	if c.Message != nil {
 		u.Message = c.Message.ID
 	}
-	if s.Ops = append(s.Ops, u); s.Since == nil || c.At.Before(*s.Since) {
+	s.Ops = append(s.Ops, u)
+	if s.Since == nil || c.At.Before(*s.Since) {
 		s.Since = &c.At
 	}
 	return nil

@@ -49,7 +49,8 @@ func (s *slotReader) Scan(prefix, from []byte, reverse bool) iter.Seq2[session.E
 }
 
 func (s *slotReader) step() error {
-	if s.records++; s.records%slotRecords != 0 {
+	s.records++
+	if s.records%slotRecords != 0 {
 		return nil
 	}
 	s.leave()

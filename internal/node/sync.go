@@ -290,7 +290,8 @@ func (s *Sync) Run(ctx context.Context) error {
 // tick calls [uplink.Uplink.Tick], and tells the loop when the disk has room again.
 func (s *Sync) tick(u *uplink.Uplink) {
 	was := s.full
-	if s.full = !s.node.store.Admits(store.Sync); was && !s.full {
+	s.full = !s.node.store.Admits(store.Sync)
+	if was && !s.full {
 		u.Input(protocol.Room{})
 	}
 	u.Tick()
