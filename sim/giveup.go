@@ -31,7 +31,7 @@ func (h *uplinkHost) Lost(l origins.Loss) {
 	}
 	n.w.limits.Note(giveUpAfter, true)
 	n.checkChainsKept(l)
-	n.repairs.GivenUp(l)
+	n.repairs.RetryGivenUp(l)
 	n.committed("stand-in", l.Heads)
 	for _, head := range l.Heads {
 		n.touchHead(head)
@@ -70,10 +70,15 @@ func (n *node) checkChainsKept(l origins.Loss) {
 func (n *node) keepSeeking() {
 	seeker := repair.Seeker{Host: repairHost{n}, Node: n.name, Core: n.core != nil}
 	var standIns standInWatch
+	var seeking bool // a task is in seeker.Tick
 	var tick func()
 	tick = func() {
-		if standIns.possible(n) {
-			seeker.Tick()
+		if standIns.possible(n) && !seeking {
+			seeking = true
+			n.spawn(func() {
+				seeker.Tick()
+				seeking = false
+			})
 		}
 		n.later(n.w.scale(repair.SeekEvery), tick)
 	}

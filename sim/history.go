@@ -20,22 +20,21 @@ import (
 )
 
 // FetchContents implements [repair.Host].
-func (h repairHost) FetchContents(ask protocol.ContentsAsk, then func(answer []byte, err error)) {
+func (h repairHost) FetchContents(ask protocol.ContentsAsk) ([]byte, error) {
 	n := h.n
 	if n.half.loop == nil || n.half.loop.AttachedTo() == "" {
-		n.later(0, func() { then(nil, session.ErrHistoryAway) })
-		return
+		n.sleep(0)
+		return nil, session.ErrHistoryAway
 	}
 	core := n.half.loop.AttachedTo()
-	n.firstAnswer(storeread.SessionTimeout, func(answered func([]byte)) {
+	answer, err := n.awaitAnswer(storeread.SessionTimeout, func(answered func([]byte)) {
 		n.w.bus.request(n, protocol.SessionSubject(core), ask, "contents", n.w.byName[core], (*node).answerSession, answered)
-	}, func(answer []byte, err error) {
-		if err == nil {
-			n.w.facts["history_fetched"]++
-			n.files.histories++
-		}
-		then(answer, err)
 	})
+	if err == nil {
+		n.w.facts["history_fetched"]++
+		n.files.histories++
+	}
+	return answer, err
 }
 
 func (h repairHost) Wall() uint64 { return h.n.now().Wall }

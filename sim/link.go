@@ -96,7 +96,7 @@ func (l *link) connected() {
 	l.life++
 	l.n.stepEdge(protocol.LinkUp{Core: l.server.name})
 	l.n.time.step(clocksync.Reconnected{})
-	l.n.repairs.Tick()
+	l.n.repairs.RetryAll()
 	l.watch()
 }
 

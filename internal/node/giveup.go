@@ -23,7 +23,7 @@ func (n *Node) Lost(ctx context.Context, l origins.Loss) {
 	}
 	n.hub.NotifyAll(l.Space)
 	select {
-	case n.damage <- func(r *repair.Repairer) { r.GivenUp(l) }:
+	case n.damage <- func(r *repair.Repairer) { r.RetryGivenUp(l) }:
 	case <-ctx.Done():
 	}
 }

@@ -23,7 +23,7 @@ func (n *Node) seen(err error) error {
 			n.modes.Set("record_damaged", corrupt.Error())
 		}
 		select {
-		case n.damage <- func(r *repair.Repairer) { r.Met(corrupt) }:
+		case n.damage <- func(r *repair.Repairer) { r.ReportDamage(corrupt) }:
 		default:
 		}
 	}
@@ -50,7 +50,7 @@ func (n *Node) mend(ctx context.Context, c *session.CorruptError) {
 	wait, cancel := context.WithTimeout(ctx, storeread.WaitFor(c))
 	defer cancel()
 	select {
-	case n.damage <- func(r *repair.Repairer) { r.Mend(c, func() { close(done) }) }:
+	case n.damage <- func(r *repair.Repairer) { r.RequestRepair(c, func() { close(done) }) }:
 	case <-wait.Done():
 		return
 	}
@@ -73,7 +73,7 @@ func (n *Node) repairLoop(ctx context.Context) error {
 		case call := <-n.damage:
 			call(&repairs)
 		case <-again:
-			repairs.Tick()
+			repairs.RetryAll()
 		}
 	}
 }
@@ -84,33 +84,35 @@ type repairHost struct {
 	ctx context.Context // of repairLoop
 }
 
-func (h repairHost) Update(do func(session.Tx) error, then func(error)) {
-	then(h.Node.Update(h.ctx, do))
-}
+// Spawn runs the job to its end, so a node runs one job at a time.
+func (repairHost) Spawn(job func()) { job() }
 
-func (h repairHost) Remake(key []byte, then func(space string, err error)) {
-	var space string
-	err := h.Node.Update(h.ctx, func(tx session.Tx) (err error) {
+// Await has nothing to wait for, because the job that start spawns has ended when start returns.
+func (repairHost) Await(start func(done func())) { start(func() {}) }
+
+func (h repairHost) Update(do func(session.Tx) error) error { return h.Node.Update(h.ctx, do) }
+
+func (h repairHost) Remake(key []byte) (space string, err error) {
+	err = h.Update(func(tx session.Tx) (err error) {
 		space, err = repair.Remake(tx, h.replica, h.identity, key, h.feeds.Told)
 		return err
 	})
-	then(space, err)
+	return space, err
 }
 
-func (h repairHost) Fetch(subject string, ask protocol.OpAsk, then func(answer []byte, err error)) {
-	then(h.fetchOp(h.ctx, subject, ask))
+func (h repairHost) Fetch(source string, ask protocol.OpAsk) ([]byte, error) {
+	return h.fetchOp(h.ctx, source, ask)
 }
 
-func (h repairHost) FetchContents(ask protocol.ContentsAsk, then func(answer []byte, err error)) {
+func (h repairHost) FetchContents(ask protocol.ContentsAsk) ([]byte, error) {
 	var core string
 	if s := h.uplink; s != nil {
 		s.call(func(u *uplink.Uplink) { core = u.AttachedTo() })
 	}
 	if core == "" {
-		then(nil, session.ErrHistoryAway)
-		return
+		return nil, session.ErrHistoryAway
 	}
-	then(h.askForOps(h.ctx, core, ask))
+	return h.askForOps(h.ctx, core, ask)
 }
 
 func (h repairHost) Wall() uint64 { return uint64(max(h.clock.Wall().UnixMilli(), 0)) }

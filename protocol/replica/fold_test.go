@@ -213,7 +213,7 @@ func (p *peer) mendStart() {
 	p.t.Helper()
 	for key := []byte{1}; key != nil; {
 		err := p.update(func(tx session.Tx) (err error) {
-			key, err = repair.MendStart(tx)
+			key, err = repair.RepairBeforeStart(tx)
 			return err
 		})
 		if err != nil {
@@ -260,7 +260,7 @@ func (p *peer) repair(tx session.Tx, key []byte, how repair.Plan, from *peer, kn
 }
 
 func (p *peer) restore(tx session.Tx, ask protocol.OpAsk, from *peer) error {
-	ask, err := repair.Question(tx, ask)
+	ask, err := repair.OpQuestion(tx, ask)
 	if err != nil {
 		return err
 	}

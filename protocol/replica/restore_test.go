@@ -98,7 +98,7 @@ func TestRestoreBeforeAFold(t *testing.T) {
 			mustName(t, "the op before a fold that tells nothing", b.restoreFrom(sound, false), 3)
 			ask := protocol.OpAsk{Feed: feed("a~1"), Seq: 3}
 			b.view(func(r session.Reader) error {
-				outdated, err := repair.Outdated(r, ask)
+				outdated, err := repair.NeedsNoFetch(r, ask)
 				if outdated {
 					t.Error("nobody is asked for the chain before the fold")
 				}

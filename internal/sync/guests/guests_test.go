@@ -447,7 +447,7 @@ func TestGuestRecords(t *testing.T) {
 
 	p.Disk.Rot(guests.GuestKey("mall"), rand.New(rand.NewPCG(1, 1)))
 	for key := []byte("first"); key != nil; {
-		p.MustUpdate(func(tx session.Tx) (err error) { key, err = repair.MendStart(tx); return err })
+		p.MustUpdate(func(tx session.Tx) (err error) { key, err = repair.RepairBeforeStart(tx); return err })
 	}
 	p.Talk("s", 1)
 	p.MustView(func(r session.Reader) error {

@@ -45,7 +45,7 @@ func KeepGuests(tx session.Tx, list []GuestRecord) error {
 }
 
 // GuestsKept gives the records that were stored, by name. A value that is no record
-// of a guest is passed over: it costs a new fetch. Damage is repaired before, by [repair.MendStart].
+// of a guest is passed over: it costs a new fetch. Damage is repaired before, by [repair.RepairBeforeStart].
 func GuestsKept(r session.Reader) ([]GuestRecord, error) {
 	var list []GuestRecord
 	for e, err := range r.Scan(guestPrefix, nil, false) {

@@ -107,7 +107,7 @@ func DropReports(tx session.Tx, nodes []string) error {
 }
 
 // ReportsKept gives the reports that were stored, by name. A value that is no report is passed
-// over: the edge tells it again. Damage is repaired before, by [repair.MendStart].
+// over: the edge tells it again. Damage is repaired before, by [repair.RepairBeforeStart].
 func ReportsKept(r session.Reader) ([]Heard, error) {
 	var list []Heard
 	for e, err := range r.Scan(reportPrefix, nil, false) {

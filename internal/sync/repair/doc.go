@@ -2,8 +2,12 @@
 // records from the ops. It also fetches the history that an edge has left at the core. [Seeker] looks for ops that
 // their authors have given up.
 //
+// Each repair waits for one thing at a time, so it is plain code that calls its [Host] and blocks. A node runs the
+// Repairer in one goroutine, and the Seeker in another. The simulator runs each job as a coroutine. Only those who wait
+// for a job leave a callback, because several of them may wait for one record, and none may wait for the whole queue.
+//
 // An op is restored only if a later chain proves it: an op that merely follows the one before could say anything. The
-// records that a start reads are repaired first ([MendStart]), or every start would fail at the same damage.
+// records that a start reads are repaired first ([RepairBeforeStart]), or every start would fail at the same damage.
 //
 // The stand-in for a lost op keeps the chain, and so the numbers and names of the later ops. A fold would need no copy
 // of the op's hash, but ops that depend on a folded op wait for ever.

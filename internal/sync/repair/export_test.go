@@ -1,23 +1,22 @@
 package repair
 
-var RemakingOf = remakingOf
+var RemakeMethodOf = remakeMethodOf
 var FillGapFrom = fillGapFrom
 
 const NoRemake = noRemake
-const HeadAgain = headAgain
-const PackAgain = packAgain
-const FoldAgain = foldAgain
-const SpaceAgain = spaceAgain
-const DropIt = dropIt
-const EmptyAgain = emptyAgain
-const CursorAgain = cursorAgain
+const RemakeHead = remakeHead
+const RemakePack = remakePack
+const RemakeFold = remakeFold
+const RemakeSpace = remakeSpace
+const DeleteRecord = deleteRecord
+const WriteEmpty = writeEmpty
+const ResetCursor = resetCursor
 const MaxDamaged = maxDamaged
 const MaxTries = maxTries
 
 var RestoreOpFrom = restoreOp
 
-func (r *Repairer) Sound(key []byte) bool { return r.sound(key) }
-func (r *Repairer) Busy() bool            { return r.busy }
+func (r *Repairer) Sound(key []byte) bool { return r.isSound(key) }
 
 func RemadePrefixes() (prefixes []string) {
 	for _, k := range remakes {

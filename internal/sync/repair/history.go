@@ -12,66 +12,139 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// fillIn fetches the content of the op at key, and of those near it, and calls then when that was tried. It is not
-// tried again by itself: whoever needs the op meets it again.
-func (r *Repairer) fillIn(key []byte, then func()) {
-	if !r.filling.add(key, then) {
-		return
-	}
-	done := func(error) { r.filling.wake(key) } // the waiters read again, and find out what is still missing
-	var ask protocol.ContentsAsk
-	err := r.Host.View(func(v session.Reader) (err error) {
-		ask, err = ContentsQuestion(v, key)
-		return err
-	})
-	if err != nil || len(ask.Ops) == 0 {
-		done(err)
-		return
-	}
-	opFetch{
-		sources: []string{"the attached core node"},
-		ask:     func(_ string, then func([]byte, error)) { r.Host.FetchContents(ask, then) },
-		accept: func(_ string, answer []byte) (func(session.Tx) error, error) {
-			now := r.Host.Wall()
-			return func(tx session.Tx) error { return FillIn(tx, ask.Space, answer, now) }, nil
-		},
-	}.run(r.Host.Update, r.thenFillRest(key, done))
-}
-
-// thenFillRest returns the callback of a fetch. After a success it fetches what is left of the gap at key.
-func (r *Repairer) thenFillRest(key []byte, then func(error)) func(error) {
-	return func(err error) {
-		if err != nil {
-			then(err)
+// fetchAllHistory is the job that fetches the ops at keys one after the other, until an op stays in its gap. Work that
+// is tried again only after a pause, such as a delivery, then finds all that it needs at its next try.
+func (r *Repairer) fetchAllHistory(keys [][]byte) {
+	for i, key := range keys {
+		r.awaitHistory(key)
+		if i == len(keys)-1 {
 			return
 		}
-		r.fillByFrames(key, then)
+		_, gap, err := r.readGap(key)
+		if err != nil || gap != nil {
+			return
+		}
 	}
 }
 
-// ContentsQuestion gives what to ask a core node for when the op at key is only an outline: with it, the outlines
-// near it in its session. For an op in a gap it lists whole gaps. It has no ops if that one is whole by now.
-func ContentsQuestion(r session.Reader, key []byte) (ask protocol.ContentsAsk, err error) {
-	what, err := PlanFor(key)
-	if err != nil || what.Op == nil {
-		return ask, errors.Join(err, ErrNoRepair)
+// awaitHistory blocks the calling job until a fetch of the op at key has ended.
+func (r *Repairer) awaitHistory(key []byte) {
+	r.Host.Await(func(done func()) { r.startHistoryFetch(key, done) })
+}
+
+// startHistoryFetch starts a job that fetches the op at key, unless such a job is running. That job calls done when it
+// ends. A fetch that fails is not repeated until a read misses the op again.
+func (r *Repairer) startHistoryFetch(key []byte, done func()) {
+	first := r.historyWaiters.add(key, done)
+	if !first {
+		return
 	}
-	ask.Space = what.Op.Space
-	dot := vclock.Dot{Origin: what.Op.Origin, Seq: what.Op.Seq}
+	r.Host.Spawn(func() {
+		_ = r.fetchHistory(key) // the waiters read again, and so find out what is still missing
+		r.historyWaiters.wake(key)
+	})
+}
+
+// fetchHistory fetches the content of the op at key, and of the ops near it.
+func (r *Repairer) fetchHistory(key []byte) error {
+	ask, err := storeread.Value(r.Host.View, func(v session.Reader) (protocol.ContentsAsk, error) {
+		return ContentsQuestion(v, key)
+	})
+	if err != nil {
+		return err
+	}
+	if len(ask.Ops) == 0 {
+		return nil
+	}
+	answer, err := r.Host.FetchContents(ask)
+	if err != nil {
+		return err
+	}
+	now := r.Host.Wall()
+	err = r.Host.Update(func(tx session.Tx) error { return StoreContents(tx, ask.Space, answer, now) })
+	if err != nil {
+		return err
+	}
+	return r.fetchGapByFrames(key)
+}
+
+// fetchGapByFrames fetches a gap frame by frame, until the op at key is stored. That is needed if a Contents cannot
+// carry all ops of the gap: some were erased or forgotten since, or they are too large.
+func (r *Repairer) fetchGapByFrames(key []byte) error {
+	for {
+		feed, gap, err := r.readGap(key)
+		if gap == nil {
+			return err
+		}
+		ask := protocol.OpAsk{Feed: feed, Seq: gap.First}
+		if gap.Last > gap.First {
+			ask.Through = min(gap.Last, gap.First+protocol.MaxOpsPerAsk-1)
+		}
+		answer, err := r.Host.Fetch(protocol.CoreOpAskSubject, ask)
+		if err != nil {
+			return err
+		}
+		now := r.Host.Wall()
+		frame, err := CheckAnswer(ask, answer)
+		if err != nil {
+			return err
+		}
+		err = r.Host.Update(func(tx session.Tx) error { return replica.FillGap(tx, frame, now) })
+		if err != nil {
+			return err
+		}
+	}
+}
+
+// readGap returns the feed of the op at key, and the gap that holds the op. The gap is nil if the op is in none.
+func (r *Repairer) readGap(key []byte) (feed protocol.Feed, gap *session.Fold, err error) {
+	err = r.Host.View(func(v session.Reader) error {
+		op, err := opOfKey(key)
+		if err != nil {
+			return err
+		}
+		feed = op.Feed
+		gap, err = session.GapAt(v, op.Space, vclock.Dot{Origin: op.Origin, Seq: op.Seq})
+		return err
+	})
+	return feed, gap, err
+}
+
+// opOfKey returns the op whose record is at key. For any other record it returns [ErrNoRepair].
+func opOfKey(key []byte) (protocol.OpAsk, error) {
+	plan, err := PlanFor(key)
+	if err != nil {
+		return protocol.OpAsk{}, err
+	}
+	if plan.Op == nil {
+		return protocol.OpAsk{}, ErrNoRepair
+	}
+	return *plan.Op, nil
+}
+
+// ContentsQuestion returns the question for an op of which the edge has only an outline. The question also lists the
+// outlines near the op in its session. For an op in a gap it lists whole gaps. It lists nothing if the op is whole by now.
+func ContentsQuestion(r session.Reader, key []byte) (ask protocol.ContentsAsk, err error) {
+	op, err := opOfKey(key)
+	if err != nil {
+		return ask, err
+	}
+	ask.Space = op.Space
+	dot := vclock.Dot{Origin: op.Origin, Seq: op.Seq}
 	rec, held, err := session.RecordAt(r, ask.Space, dot)
 	if rec.InGap() {
-		ask.Ops, err = gapsNear(r, what.Op.Feed, rec.Fold)
+		ask.Ops, err = gapsNear(r, op.Feed, rec.Fold)
 	} else if held { // else the op was met in a delivery that was not committed
 		ask.Ops, err = retention.OutlinesNear(r, ask.Space, dot, (protocol.MaxContents-1)/2)
 	}
 	return ask, err
 }
 
-// contentsBytes is how much one answer has. A further op may go beyond it.
+// contentsBytes is the size at which an answer ends. The last op of the answer may exceed it.
 const contentsBytes = 128 << 10
 
 // ContentsOf answers a ContentsAsk.
-func ContentsOf(r session.Reader, ask protocol.ContentsAsk) (told protocol.Contents, err error) {
+func ContentsOf(r session.Reader, ask protocol.ContentsAsk) (contents protocol.Contents, err error) {
 	size := 0
 	for _, dot := range ask.Ops {
 		rec, held, err := session.RecordAt(r, ask.Space, dot)
@@ -79,27 +152,28 @@ func ContentsOf(r session.Reader, ask protocol.ContentsAsk) (told protocol.Conte
 			rec, err = session.Whole(r, ask.Space, rec)
 		}
 		if err != nil {
-			return told, fmt.Errorf("contents of %s: %w", ask.Space, err)
+			return contents, fmt.Errorf("contents of %s: %w", ask.Space, err)
 		}
 		if !held || rec.Hollow && showsErasure(rec.Bytes) || rec.Outline != nil {
 			continue
 		}
-		told.Ops = append(told.Ops, protocol.Entry{Bytes: rec.Bytes, Hash: rec.Hash, Hollow: rec.Hollow})
-		if size += len(rec.Bytes); size >= contentsBytes {
+		contents.Ops = append(contents.Ops, protocol.Entry{Bytes: rec.Bytes, Hash: rec.Hash, Hollow: rec.Hollow})
+		size += len(rec.Bytes)
+		if size >= contentsBytes {
 			break
 		}
 	}
-	return told, nil
+	return contents, nil
 }
 
-// FillIn takes the encoded answer to a ContentsAsk about a space; now is the time in milliseconds since 1970.
-func FillIn(tx session.Tx, space string, answer []byte, now uint64) error {
+// StoreContents stores the encoded answer to a ContentsAsk about a space. now is the time in milliseconds since 1970.
+func StoreContents(tx session.Tx, space string, answer []byte, now uint64) error {
 	m, err := protocol.DecodeMessage(answer)
-	told, ok := m.(protocol.Contents)
+	contents, ok := m.(protocol.Contents)
 	if err != nil || !ok {
 		return errors.Join(err, protocol.ErrUnexpected)
 	}
-	for ops := told.Ops; len(ops) > 0; {
+	for ops := contents.Ops; len(ops) > 0; {
 		used, err := fillGapFrom(tx, space, ops, now)
 		switch {
 		case err != nil || used > 0:
@@ -121,17 +195,19 @@ func gapsNear(r session.Reader, f protocol.Feed, first *session.Fold) (dots []vc
 	size := uint64(0)
 	for seq := first.First; seq < first.First+protocol.MaxContents; seq++ {
 		rec, held, err := session.RecordAt(r, f.Space, vclock.Dot{Origin: f.Origin, Seq: seq})
-		if _, err := storeread.SplitDamage(err); !held { // whoever needs a damaged record has it repaired
+		if _, err := storeread.SplitDamage(err); !held { // a damaged record is repaired when a read needs it
 			return dots, err
 		}
 		if rec.Fold == nil {
 			continue
 		}
 		gap := rec.Fold
-		if seq = gap.Last; !gap.Away {
+		seq = gap.Last
+		if !gap.Away {
 			continue
 		}
-		if size += gap.Bytes; len(dots) > 0 && (size > contentsBytes || seq >= first.First+protocol.MaxContents) {
+		size += gap.Bytes
+		if len(dots) > 0 && (size > contentsBytes || seq >= first.First+protocol.MaxContents) {
 			break
 		}
 		for n := gap.First; n <= gap.Last; n++ {
@@ -158,65 +234,13 @@ func fillGapFrom(tx session.Tx, space string, ops []protocol.Entry, now uint64) 
 		if !e.Hollow {
 			e.Hash = protocol.HashOp(e.Bytes)
 		}
-		f.Entries, f.Last = append(f.Entries, e), f.Last.Next(e.Hash)
+		f.Entries = append(f.Entries, e)
+		f.Last = f.Last.Next(e.Hash)
 	}
 	if f.Last != gap.Chain {
 		return 0, nil
 	}
 	return len(f.Entries), replica.FillGap(tx, &f, now)
-}
-
-// gapOf returns the gap of the op at key, or nil.
-func gapOf(r session.Reader, key []byte) (protocol.Feed, *session.Fold, error) {
-	what, err := PlanFor(key)
-	if err != nil || what.Op == nil {
-		return protocol.Feed{}, nil, errors.Join(err, ErrNoRepair)
-	}
-	gap, err := session.GapAt(r, what.Op.Space, vclock.Dot{Origin: what.Op.Origin, Seq: what.Op.Seq})
-	return what.Op.Feed, gap, err
-}
-
-// fillAll fetches ops one after the other, until one stays in its gap. Work that is tried again only after a pause, such
-// as a delivery, then finds all that it needs at its next try.
-func (r *Repairer) fillAll(keys [][]byte) {
-	storeread.Repeat(func(more func(bool)) {
-		key := keys[0]
-		keys = keys[1:]
-		r.fillIn(key, func() {
-			var gap *session.Fold
-			more(len(keys) > 0 && r.Host.View(func(v session.Reader) (err error) {
-				_, gap, err = gapOf(v, key)
-				return err
-			}) == nil && gap == nil)
-		})
-	}, func() {})
-}
-
-// fillByFrames fetches a gap frame by frame, until the op at key is here. That is needed where a Contents cannot have all
-// its ops: some were erased or forgotten since, or they are too large.
-func (r *Repairer) fillByFrames(key []byte, then func(error)) {
-	var ask protocol.OpAsk
-	var gap *session.Fold
-	err := r.Host.View(func(v session.Reader) (err error) {
-		ask.Feed, gap, err = gapOf(v, key)
-		return err
-	})
-	if gap == nil {
-		then(err)
-		return
-	}
-	if ask.Seq = gap.First; gap.Last > gap.First {
-		ask.Through = min(gap.Last, gap.First+protocol.MaxOpsPerAsk-1)
-	}
-	opFetch{
-		sources: []string{protocol.CoreOpAskSubject},
-		ask:     func(source string, then func([]byte, error)) { r.Host.Fetch(source, ask, then) },
-		accept: func(_ string, answer []byte) (func(session.Tx) error, error) {
-			f, err := CheckAnswer(ask, answer)
-			now := r.Host.Wall()
-			return func(tx session.Tx) error { return replica.FillGap(tx, f, now) }, err
-		},
-	}.run(r.Host.Update, r.thenFillRest(key, then))
 }
 
 // showsErasure is [session.Op.ShowsErasure] for an encoded op.

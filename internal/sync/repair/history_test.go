@@ -112,7 +112,7 @@ func fetchContents(p *syncfixture.Peer, from *syncfixture.Peer) {
 		answer, err = delivery.AnswerSession(r, question)
 		return err
 	})
-	p.MustUpdate(func(tx session.Tx) error { return repair.FillIn(tx, syncfixture.Space, answer, future+1) })
+	p.MustUpdate(func(tx session.Tx) error { return repair.StoreContents(tx, syncfixture.Space, answer, future+1) })
 }
 
 // differing lists the records in which two nodes differ, but for what is their own.

@@ -4,14 +4,14 @@ import "time"
 
 // Limits and intervals.
 const (
-	FetchTimeout  = 5 * time.Second  // one request for an op
-	FetchTries    = 4                // in a row, as long as answers come that do not fit ([ErrBadAnswer])
-	DigestTimeout = 20 * time.Second // one request for a digest
-	RepairEvery   = 30 * time.Second // between tries to repair what could not be repaired
+	FetchTimeout  = 5 * time.Second  // of one request for an op
+	FetchTries    = 4                // requests to all nodes in a row, while each brings an [ErrBadAnswer]
+	DigestTimeout = 20 * time.Second // of one request for a digest
+	RepairEvery   = 30 * time.Second // between two calls of [Repairer.RetryAll]
 )
 
+// A digest of several sessions ends with the session that reaches one of these limits.
 const (
-	// A digest of several sessions ends with the one that reaches one of these.
-	DigestMessages = 50_000    // read for it
-	DigestBytes    = 256 << 10 // of its list of sessions
+	DigestMessages = 50_000    // messages that were read for the digest
+	DigestBytes    = 256 << 10 // of the digest's list of sessions
 )

@@ -6,7 +6,6 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/merge"
-	"github.com/causeway-sync/causeway/internal/sync/storeread"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
@@ -18,18 +17,8 @@ const SeekEvery = time.Second
 // MaxSeekPause is the most ticks between two questions of a [Seeker].
 const MaxSeekPause = 30
 
-// SeekHost does the work of a [Seeker]. The methods are those of [Host].
-type SeekHost interface {
-	View(read func(session.Reader) error) error
-	Update(do func(session.Tx) error, then func(error))
-	Fetch(subject string, ask protocol.OpAsk, then func(answer []byte, err error))
-	Rebuilt(space, session string)
-	// Recovered tells that a lost op has turned up, or, with an error, that a node gave the op and it could not be stored.
-	Recovered(op protocol.FeedSeq, err error)
-}
-
 // Seeker asks for the ops of which the node has only stand-ins, and puts them back. Ordinary sync never brings such
-// an op: a node that has it and a node that has its stand-in hold the same feed, as far as their heads tell.
+// an op: a node that has it and a node that has its stand-in hold the same feed, according to their heads.
 //
 // The node that has the op may be away for long, so the search ends only when the session is erased. To keep that
 // cheap, a node asks for one op at a time, in turns, and pauses longer after each question without an answer. The core
@@ -39,23 +28,26 @@ type Seeker struct {
 	Node string // our name
 	Core bool   // this is a core node
 
-	last  protocol.FeedSeq // the stand-in that had its turn last
-	busy  bool
-	pause int // ticks after the last question
-	wait  int // ticks until the next one
+	last  protocol.FeedSeq // the stand-in whose turn it is, or was last
+	pause int              // ticks between the last question and the next one
+	wait  int              // ticks until the next question
 }
 
-// Tick asks for the next op, if a question is due.
+// Tick asks for lost ops if a question is due. It blocks until a question fails, or no stand-in is left.
+// The host calls Tick each [SeekEvery], and skips a call while the one before still blocks.
 func (s *Seeker) Tick() {
-	if s.wait = max(s.wait-1, 0); s.busy || s.wait > 0 {
+	s.wait = max(s.wait-1, 0)
+	if s.wait > 0 {
 		return
 	}
-	s.busy = true
-	storeread.Repeat(s.step, func() { s.busy = false })
+	for more := true; more; {
+		more = s.visitNextStandIn()
+	}
 }
 
-// step sees to the next note of a stand-in, and tells whether to go on at once.
-func (s *Seeker) step(then func(more bool)) {
+// visitNextStandIn asks for the op of the next stand-in, or deletes the stand-in's note if the op is no longer sought.
+// It reports whether the next stand-in can follow without a pause.
+func (s *Seeker) visitNextStandIn() (more bool) {
 	var sought bool
 	err := s.Host.View(func(r session.Reader) (err error) {
 		if err := s.advance(r); err != nil || s.last.Space == "" {
@@ -67,18 +59,23 @@ func (s *Seeker) step(then func(more bool)) {
 	switch {
 	case err != nil: // the host has damage repaired, and reports a store that fails
 		s.backOff()
-		then(false)
-	case s.last.Space == "":
+		return false
+	case s.last.Space == "": // there is no stand-in
 		s.pause = 0
-		then(false)
-	case sought:
-		s.ask(then)
-	default:
-		s.Host.Update(s.dropNote, func(err error) { then(err == nil) })
+		return false
+	case !sought:
+		err = s.Host.Update(s.deleteNote)
+		return err == nil
 	}
+	if err := s.recoverOp(); err != nil {
+		s.backOff()
+		return false
+	}
+	s.pause = 0
+	return true
 }
 
-// advance moves to the next note, and from the last one to the first.
+// advance moves to the next stand-in, and from the last stand-in to the first.
 func (s *Seeker) advance(r session.Reader) error {
 	space, dot, err := session.NextStandIn(r, s.last.Space, s.dot())
 	if err == nil && space == "" && s.last.Space != "" {
@@ -97,8 +94,8 @@ func (s *Seeker) backOff() {
 	s.wait = s.pause
 }
 
-// dropNote deletes the note that has its turn, unless its op is sought.
-func (s *Seeker) dropNote(tx session.Tx) error {
+// deleteNote deletes the note of the current stand-in, unless its op is sought.
+func (s *Seeker) deleteNote(tx session.Tx) error {
 	if sought, err := replica.Sought(tx, s.last.Space, s.dot()); sought || err != nil {
 		return err
 	}
@@ -111,40 +108,47 @@ func (s *Seeker) dropNote(tx session.Tx) error {
 	return merge.MergeRetried(tx, s.last.Space, s.dot()) // release 0.3.0 does not find the repeats of a freed op
 }
 
-// ask asks for the op that has its turn.
-func (s *Seeker) ask(then func(more bool)) {
+// recoverOp fetches the op of the current stand-in, and stores it. Usually no node answers.
+func (s *Seeker) recoverOp() error {
 	ask := protocol.OpAsk{Feed: s.last.Feed, Seq: s.last.Seq, Original: true}
-	var frame *protocol.Frame // nil without a valid answer, which is the usual case
+	answer, err := s.fetchFirstAnswer(ask)
+	if err != nil {
+		return err
+	}
+	frame, err := CheckAnswer(ask, answer)
+	if err != nil {
+		return err
+	}
 	var sessions []string
-	opFetch{
-		sources: s.sources(),
-		ask:     func(source string, then func([]byte, error)) { s.Host.Fetch(source, ask, then) },
-		accept: func(_ string, answer []byte) (_ func(session.Tx) error, err error) {
-			frame, err = CheckAnswer(ask, answer)
-			return func(tx session.Tx) (err error) {
-				sessions, err = replica.Recover(tx, frame)
-				return err
-			}, err
-		},
-	}.run(s.Host.Update, func(err error) {
-		// A node of an earlier release answers with its stand-in.
-		if frame != nil && !errors.Is(err, replica.ErrFork) && !errors.Is(err, session.ErrNotReady) {
-			s.Host.Recovered(s.last, err)
-		}
-		if err != nil {
-			s.backOff()
-			then(false)
-			return
-		}
-		for _, id := range sessions {
-			s.Host.Rebuilt(ask.Space, id)
-		}
-		s.pause = 0
-		then(true)
+	err = s.Host.Update(func(tx session.Tx) (err error) {
+		sessions, err = replica.Recover(tx, frame)
+		return err
 	})
+	if errors.Is(err, replica.ErrFork) || errors.Is(err, session.ErrNotReady) {
+		return err // not worth a report: a node of an earlier release answers with its stand-in
+	}
+	s.Host.Recovered(s.last, err)
+	if err != nil {
+		return err
+	}
+	for _, id := range sessions {
+		s.Host.Rebuilt(ask.Space, id)
+	}
+	return nil
 }
 
-// sources lists whom to ask for the op that has its turn.
+// fetchFirstAnswer asks the sources in turn, until one answers.
+func (s *Seeker) fetchFirstAnswer(ask protocol.OpAsk) (answer []byte, err error) {
+	for _, source := range s.sources() {
+		answer, err = s.Host.Fetch(source, ask)
+		if err == nil {
+			break
+		}
+	}
+	return answer, err
+}
+
+// sources lists whom to ask for the op of the current stand-in.
 func (s *Seeker) sources() []string {
 	switch {
 	case s.Core:

@@ -12,9 +12,12 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// Outdated reports whether a damaged op need not be asked for any more: its record
-// is sound by now, or the feed ends before it.
-func Outdated(r session.Reader, ask protocol.OpAsk) (bool, error) {
+// ErrBadAnswer says that the node which answered first has another op, or a damaged one. Another node may give the op.
+var ErrBadAnswer = errors.New("the answer is not the op that was asked for")
+
+// NeedsNoFetch reports whether a damaged op no longer has to be fetched: its record is sound by now, or the feed ends
+// before the op.
+func NeedsNoFetch(r session.Reader, ask protocol.OpAsk) (bool, error) {
 	head, err := replica.HeadOf(r, ask.Feed)
 	damage, err := storeread.SplitDamage(err)
 	if err != nil || damage == nil && head.Seq < ask.Seq {
@@ -39,13 +42,13 @@ func Outdated(r session.Reader, ask protocol.OpAsk) (bool, error) {
 	return malformed == nil, nil
 }
 
-// Question gives what is asked for a damaged op: with it the damaged ones behind it,
-// up to a sound one, since that proves them all.
-func Question(r session.Reader, ask protocol.OpAsk) (protocol.OpAsk, error) {
-	return questionWithin(r, ask, nil)
+// OpQuestion returns the question for a damaged op. The question covers the damaged ops that follow it too, up to the
+// next sound op, whose chain proves them all.
+func OpQuestion(r session.Reader, ask protocol.OpAsk) (protocol.OpAsk, error) {
+	return opQuestionWithin(r, ask, nil)
 }
 
-func questionWithin(r session.Reader, ask protocol.OpAsk, l *limits.Set) (protocol.OpAsk, error) {
+func opQuestionWithin(r session.Reader, ask protocol.OpAsk, l *limits.Set) (protocol.OpAsk, error) {
 	last, err := replica.DamagedThrough(r, ask.Feed, ask.Seq, l.Of(limits.OpsPerAsk, protocol.MaxOpsPerAsk))
 	if last > ask.Seq {
 		l.Full(limits.OpsPerAsk, int(last-ask.Seq)+1, protocol.MaxOpsPerAsk)
@@ -54,12 +57,11 @@ func questionWithin(r session.Reader, ask protocol.OpAsk, l *limits.Set) (protoc
 	return ask, err
 }
 
-// answerBytes is how much an answer holds beyond its first op, for the sake of thin links.
+// answerBytes bounds the ops of an answer after the first one, so that the answer passes a thin link.
 const answerBytes = 64 << 10
 
-// AnswerOp gives the encoded answer to an OpAsk. Who gets nil or an error
-// cannot read the op and is silent; an error that wraps [session.ErrCorrupt]
-// names a record to repair here.
+// AnswerOp returns the encoded answer to an OpAsk. If it returns nil or an error, the node cannot read the op and sends
+// no answer. An error that wraps [session.ErrCorrupt] names a record of this store to repair.
 func AnswerOp(r session.Reader, ask protocol.OpAsk) ([]byte, error) {
 	ops := max(ask.Through, ask.Seq) - ask.Seq + 1
 	frame, err := replica.FrameAt(r, ask.Feed, ask.Seq, replica.Budget{Ops: int(ops), Bytes: answerBytes})
@@ -75,9 +77,8 @@ func standsIn(encoded []byte) bool {
 	return err == nil && op.StandsIn()
 }
 
-// CheckAnswer reads an answer to an OpAsk: a frame that begins with that op, sound in
-// itself, or the rest of the fold that it is in. An answer that fails it is dropped;
-// another node may give a better one.
+// CheckAnswer decodes an answer to an OpAsk. The answer must be a valid frame that begins with the op, or a fold that
+// holds the op. Of such a fold, CheckAnswer returns the part from the op on.
 func CheckAnswer(ask protocol.OpAsk, answer []byte) (*protocol.Frame, error) {
 	frame, err := protocol.DecodeUpload(answer)
 	if err == nil && frame.Folded > 0 && frame.From < ask.Seq && ask.Seq <= frame.To() { // the rest of the fold
@@ -95,10 +96,9 @@ func CheckAnswer(ask protocol.OpAsk, answer []byte) (*protocol.Frame, error) {
 	return frame, nil
 }
 
-// RestoreOp puts an op back from an answer that [CheckAnswer] takes and whose
-// content the feed's chain proves; see [replica.Restore]. It writes nothing else.
-// Any other answer is an [ErrBadAnswer].
-// After the commit the feed is touched with its head: [feedheads.Changes.Touch]. node is our name.
+// RestoreOp stores the op of an answer, if [CheckAnswer] accepts the answer and the feed's chain proves it; see
+// [replica.Restore]. Any other answer is an [ErrBadAnswer]. node is our name. RestoreOp writes nothing but ops, and
+// the caller touches the feed after the commit ([feedheads.Changes.Touch]).
 func RestoreOp(tx session.Tx, node string, ask protocol.OpAsk, answer []byte) error {
 	return restoreOp(tx, node, ask, answer, false)
 }

@@ -17,91 +17,91 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// remaking says how a kind of record is rebuilt from other records of the store.
-type remaking uint8
+// remakeMethod says how a kind of record is rebuilt from other records of the store.
+type remakeMethod uint8
 
 const (
-	noRemake    remaking = iota
-	headAgain            // from the op records
-	spaceAgain           // likewise
-	cursorAgain          // as if nothing were released: the stores are asked
-	emptyAgain           // its key says it all
-	packAgain            // as ops that are to be fetched
-	foldAgain            // from what is beside it
-	newestAgain          // from the sessions of the name
-	dropIt               // nothing depends on it
-	ownAgain             // what a running node knows by itself
+	noRemake       remakeMethod = iota
+	remakeHead                  // from the op records
+	remakeSpace                 // likewise
+	resetCursor                 // as if nothing were released: the stores are asked
+	writeEmpty                  // its key says it all
+	remakePack                  // as ops that are to be fetched
+	remakeFold                  // from what is beside it
+	remakeNewest                // from the sessions of the name
+	deleteRecord                // nothing depends on it
+	remakeFromNode              // what a running node knows by itself
 )
 
 // remakes lists the kinds by what their keys begin with.
 var remakes = []struct {
 	prefix string
 	parts  int // of the key behind the prefix, divided by zero bytes, at least
-	how    remaking
+	how    remakeMethod
 }{
-	{"f/", 2, headAgain},
-	{"h/", 3, packAgain},
-	{"e/", 3, foldAgain},
-	{"p/", 1, spaceAgain},
-	{"w/", 3, emptyAgain}, // that an op waits; without the time, followers get it at once
-	{"a/", 2, emptyAgain}, // that a session was active
-	{"b/", 2, emptyAgain}, // that a session has a label
-	{"d/", 2, emptyAgain}, // that sessions with a label may be due for erasure; the check begins anew
-	{"x/", 2, emptyAgain}, // when to look at a session
-	{"v/", 2, emptyAgain}, // that a session is over
-	{"R/", 2, emptyAgain}, // that values were replaced; their time begins anew
-	{"G/", 3, emptyAgain}, // that removed ops are to be emptied; all earlier slots are looked at
-	{"H/", 2, emptyAgain}, // that hearsay is to be settled; the whole log is looked at
-	{"g/", 2, emptyAgain}, // that an erased session is to be purged
-	{"q/", 2, emptyAgain}, // that its bytes may still be on the disk
-	{"k/", 2, emptyAgain}, // that a space is deleted
-	{"m/", 3, emptyAgain}, // that a stand-in was applied
-	{"t/", 3, emptyAgain}, // that an op is an erasure
-	{"T/", 3, emptyAgain}, // that a request to erase by label has caused it
-	{"j/", 4, emptyAgain}, // that an op names files
-	{"r/", 2, emptyAgain}, // that a session has new ops of that kind
-	{"W/", 3, emptyAgain}, // that ops may lack a voucher
-	{"D/", 2, emptyAgain}, // that a feed differs from the baseline
-	{"B/", 2, dropIt},     // the baseline; all feeds differ until the next one
-	{"V/", 2, dropIt},     // a voucher; the core signs again when the ops change
-	{"c/", 3, dropIt},     // second copies of hashes: the ops' records have them too
-	{"i/", 2, newestAgain},
-	{"z/fence/", 1, emptyAgain},
-	{"u/", 2, cursorAgain},
-	{"y/", 3, dropIt},              // an answer kept for retries: they get the present state
-	{"n/stream/", 1, dropIt},       // the stream is read from its beginning
-	{"n/age", 1, dropIt},           // notices of sessions that are over tell it, nearly
-	{"n/guest/", 1, dropIt},        // the space is fetched again
-	{"n/report/", 1, dropIt},       // the edge tells it again
-	{"n/erased/", 1, dropIt},       // likewise
-	{"n/awaited/", 1, dropIt},      // the wait for the edge begins again
-	{"n/relabel/", 1, dropIt},      // the erasure goes by the labels that the node has
-	{"n/rollout/", 1, dropIt},      // applications say again what they think of a version
-	{"n/core/", 1, emptyAgain},     // the core confirms the feed again
-	{"n/part", 1, dropIt},          // the core tells it again
-	{"n/contests", 1, dropIt},      // the neighbours' questions tell it again
-	{"n/vote/", 1, dropIt},         // the store grants no run of the origin until it was asked again
-	{"n/ticket", 1, dropIt},        // the next start takes a new origin
-	{"n/names", 1, dropIt},         // the names are noted again
-	{"n/kinds", 1, dropIt},         // the sessions are looked through again
-	{"n/rules", 1, dropIt},         // likewise
-	{"n/labels", 1, dropIt},        // the labels are listed again
-	{"n/migrations", 1, dropIt},    // migrations are safe to repeat
-	{"n/foreign", 1, emptyAgain},   // only its presence counts
-	{"n/inplace", 1, emptyAgain},   // likewise
-	{"n/keeps", 1, emptyAgain},     // likewise
-	{"n/replaced", 1, emptyAgain},  // likewise
-	{"n/restored/", 1, emptyAgain}, // likewise
-	{"n/filled", 1, dropIt},        // a store with ops counts as filled
-	{"n/backup", 1, dropIt},        // the next backup writes it again
-	{"n/everywhere/", 1, dropIt},   // the trust records have the request
-	{"n/ids", 1, dropIt},           // the feeds show which cluster the store belongs to
-	{"n/clock", 1, ownAgain},
-	{"n/origin", 1, ownAgain},
-	{"n/cluster", 1, ownAgain},
+	{"f/", 2, remakeHead},
+	{"h/", 3, remakePack},
+	{"e/", 3, remakeFold},
+	{"p/", 1, remakeSpace},
+	{"w/", 3, writeEmpty},   // that an op waits; without the time, followers get it at once
+	{"a/", 2, writeEmpty},   // that a session was active
+	{"b/", 2, writeEmpty},   // that a session has a label
+	{"d/", 2, writeEmpty},   // that sessions with a label may be due for erasure; the check begins anew
+	{"x/", 2, writeEmpty},   // when to look at a session
+	{"v/", 2, writeEmpty},   // that a session is over
+	{"R/", 2, writeEmpty},   // that values were replaced; their time begins anew
+	{"G/", 3, writeEmpty},   // that removed ops are to be emptied; all earlier slots are looked at
+	{"H/", 2, writeEmpty},   // that hearsay is to be settled; the whole log is looked at
+	{"g/", 2, writeEmpty},   // that an erased session is to be purged
+	{"q/", 2, writeEmpty},   // that its bytes may still be on the disk
+	{"k/", 2, writeEmpty},   // that a space is deleted
+	{"m/", 3, writeEmpty},   // that a stand-in was applied
+	{"t/", 3, writeEmpty},   // that an op is an erasure
+	{"T/", 3, writeEmpty},   // that a request to erase by label has caused it
+	{"j/", 4, writeEmpty},   // that an op names files
+	{"r/", 2, writeEmpty},   // that a session has new ops of that kind
+	{"W/", 3, writeEmpty},   // that ops may lack a voucher
+	{"D/", 2, writeEmpty},   // that a feed differs from the baseline
+	{"B/", 2, deleteRecord}, // the baseline; all feeds differ until the next one
+	{"V/", 2, deleteRecord}, // a voucher; the core signs again when the ops change
+	{"c/", 3, deleteRecord}, // second copies of hashes: the ops' records have them too
+	{"i/", 2, remakeNewest},
+	{"z/fence/", 1, writeEmpty},
+	{"u/", 2, resetCursor},
+	{"y/", 3, deleteRecord},            // an answer kept for retries: they get the present state
+	{"n/stream/", 1, deleteRecord},     // the stream is read from its beginning
+	{"n/age", 1, deleteRecord},         // notices of sessions that are over tell it, nearly
+	{"n/guest/", 1, deleteRecord},      // the space is fetched again
+	{"n/report/", 1, deleteRecord},     // the edge tells it again
+	{"n/erased/", 1, deleteRecord},     // likewise
+	{"n/awaited/", 1, deleteRecord},    // the wait for the edge begins again
+	{"n/relabel/", 1, deleteRecord},    // the erasure goes by the labels that the node has
+	{"n/rollout/", 1, deleteRecord},    // applications say again what they think of a version
+	{"n/core/", 1, writeEmpty},         // the core confirms the feed again
+	{"n/part", 1, deleteRecord},        // the core tells it again
+	{"n/contests", 1, deleteRecord},    // the neighbours' questions tell it again
+	{"n/vote/", 1, deleteRecord},       // the store grants no run of the origin until it was asked again
+	{"n/ticket", 1, deleteRecord},      // the next start takes a new origin
+	{"n/names", 1, deleteRecord},       // the names are noted again
+	{"n/kinds", 1, deleteRecord},       // the sessions are looked through again
+	{"n/rules", 1, deleteRecord},       // likewise
+	{"n/labels", 1, deleteRecord},      // the labels are listed again
+	{"n/migrations", 1, deleteRecord},  // migrations are safe to repeat
+	{"n/foreign", 1, writeEmpty},       // only its presence counts
+	{"n/inplace", 1, writeEmpty},       // likewise
+	{"n/keeps", 1, writeEmpty},         // likewise
+	{"n/replaced", 1, writeEmpty},      // likewise
+	{"n/restored/", 1, writeEmpty},     // likewise
+	{"n/filled", 1, deleteRecord},      // a store with ops counts as filled
+	{"n/backup", 1, deleteRecord},      // the next backup writes it again
+	{"n/everywhere/", 1, deleteRecord}, // the trust records have the request
+	{"n/ids", 1, deleteRecord},         // the feeds show which cluster the store belongs to
+	{"n/clock", 1, remakeFromNode},
+	{"n/origin", 1, remakeFromNode},
+	{"n/cluster", 1, remakeFromNode},
 }
 
-func remakingOf(key []byte) (how remaking, rest []byte) {
+func remakeMethodOf(key []byte) (how remakeMethod, rest []byte) {
 	for _, k := range remakes {
 		if rest, ok := bytes.CutPrefix(key, []byte(k.prefix)); ok && bytes.Count(rest, []byte{0})+1 >= k.parts {
 			return k.how, rest
@@ -110,24 +110,23 @@ func remakingOf(key []byte) (how remaking, rest []byte) {
 	return noRemake, nil
 }
 
-// Remake makes the damaged record at key anew, for which [PlanFor] says so. A
-// record that is sound by now is left alone. Where reads of a space may have
-// ended at the record, the space is named: its feeds are touched after the
-// commit ([feedheads.Changes.Touch]), so that they go on. told gives what the machines know of a feed
-// ([feedheads.Changes.Head]); nil: there are none.
+// Remake rebuilds the damaged record at key from other records of the store. [PlanFor] says for which keys it works.
+// Remake leaves a record alone that is sound by now. If readers of a space may have stopped at the record, Remake
+// returns that space, and the caller touches its feeds after the commit ([feedheads.Changes.Touch]).
+// told returns the head that the state machines know of a feed ([feedheads.Changes.Head]). It is nil before they run.
 func Remake(tx session.Tx, rep *replica.Replica, id origins.Identity, key []byte, told func(protocol.Feed) protocol.Head) (
 	space string, err error,
 ) {
-	how, rest := remakingOf(key)
+	how, rest := remakeMethodOf(key)
 	_, err = tx.Get(key)
 	damage, err := storeread.SplitDamage(err)
-	if err != nil || damage == nil && (how == emptyAgain || how == dropIt || how == foldAgain) {
+	if err != nil || damage == nil && (how == writeEmpty || how == deleteRecord || how == remakeFold) {
 		return "", err
 	}
 	first, second, _ := bytes.Cut(rest, []byte{0})
 	f := protocol.Feed{Space: string(first), Origin: vclock.Origin(second)}
 	switch how {
-	case headAgain:
+	case remakeHead:
 		known, err := feedheads.SecondHead(tx, f)
 		if err != nil {
 			return "", err
@@ -139,53 +138,53 @@ func Remake(tx session.Tx, rep *replica.Replica, id origins.Identity, key []byte
 			return "", fmt.Errorf("make head of %s of %s anew: %w", f.Origin, f.Space, err)
 		}
 		return f.Space, nil
-	case packAgain:
+	case remakePack:
 		f, err := replica.RemakePack(tx, key)
 		if err != nil {
 			return "", fmt.Errorf("make emptied ops of %s of %s anew: %w", f.Origin, f.Space, err)
 		}
 		return f.Space, nil
-	case foldAgain:
+	case remakeFold:
 		f, err := replica.RemakeFold(tx, key)
 		if err != nil {
 			return "", fmt.Errorf("make fold of %s of %s anew: %w", f.Origin, f.Space, err)
 		}
 		return f.Space, nil
-	case spaceAgain:
+	case remakeSpace:
 		if err := replica.RemakeSpace(tx, string(rest)); err != nil {
 			return "", fmt.Errorf("make record of space %s anew: %w", rest, err)
 		}
 		return string(rest), nil
-	case cursorAgain:
+	case resetCursor:
 		return "", replica.KeepReleased(tx, f, 0)
-	case emptyAgain:
+	case writeEmpty:
 		return "", tx.Put(key, nil)
-	case dropIt:
+	case deleteRecord:
 		return "", tx.Delete(key)
-	case newestAgain:
+	case remakeNewest:
 		return "", session.RemakeNewest(tx, key)
-	case ownAgain:
-		return "", remakeOwn(tx, rep, id, key)
+	case remakeFromNode:
+		return "", writeNodeRecord(tx, rep, id, key)
 	default:
 		return "", ErrNoRepair
 	}
 }
 
-// LeftLost gives the damage that is left when the record at key was made anew: ops
-// that are to be fetched, in this order, since each is proved by the one before.
-func LeftLost(r session.Reader, key []byte) ([]error, error) {
-	switch how, _ := remakingOf(key); how {
-	case packAgain:
+// remainingDamage returns the ops that are still to be fetched after the record at key was remade. They must be fetched
+// in this order, because each op is proved by the op before it.
+func remainingDamage(r session.Reader, key []byte) ([]error, error) {
+	switch how, _ := remakeMethodOf(key); how {
+	case remakePack:
 		return session.LostOps(r, key)
-	case foldAgain:
+	case remakeFold:
 		return replica.LostChain(r, key)
 	default:
 		return nil, nil
 	}
 }
 
-// remakeOwn writes anew what the node is and how far its clock went.
-func remakeOwn(tx session.Tx, rep *replica.Replica, id origins.Identity, key []byte) error {
+// writeNodeRecord writes the record of the node's origin, cluster or clock bound again.
+func writeNodeRecord(tx session.Tx, rep *replica.Replica, id origins.Identity, key []byte) error {
 	if err := rep.Settle(tx); err != nil {
 		return err
 	}
@@ -199,12 +198,10 @@ func remakeOwn(tx session.Tx, rep *replica.Replica, id origins.Identity, key []b
 	}
 }
 
-// MendStart looks for damage among the records that a node reads when it starts
-// and makes the first that it finds anew; it is called before [origins.Adopt]. It
-// returns the record's key, nil if all can be read: the caller commits and calls
-// again. An error that wraps [session.ErrCorrupt] is damage that cannot be
-// repaired without other nodes: the node cannot start.
-func MendStart(tx session.Tx) (key []byte, err error) {
+// RepairBeforeStart looks for damage among the records that a start reads, and remakes the first damaged record.
+// It returns the record's key, or nil if all are sound. The caller commits and calls again, all before [origins.Adopt].
+// An error that wraps [session.ErrCorrupt] is damage that needs other nodes for its repair, so the node cannot start.
+func RepairBeforeStart(tx session.Tx) (key []byte, err error) {
 	err = feedheads.Check(tx) // a damaged op does not stop a start
 	if err == nil {
 		_, err = replica.Fenced(tx)
@@ -222,26 +219,26 @@ func MendStart(tx session.Tx) (key []byte, err error) {
 	if !ok {
 		return nil, err
 	}
-	if how, _ := remakingOf(bad.Key); how == ownAgain {
+	if how, _ := remakeMethodOf(bad.Key); how == remakeFromNode {
 		return nil, err // not read above
 	}
 	_, err = Remake(tx, nil, origins.Identity{}, bad.Key, nil)
 	if other, ok := errors.AsType[*session.CorruptError](err); ok {
-		if ended, err := remakeEnd(tx, other.Key); ended || err != nil {
+		if ended, err := trimDamagedEnd(tx, other.Key); ended || err != nil {
 			return other.Key, err
 		}
 	}
 	return bad.Key, err
 }
 
-// remakeEnd takes away what is damaged at the end of a feed whose head is damaged too, if no
-// op is lost by that: nobody can tell how far it went, and its numbers must not be used again.
-func remakeEnd(tx session.Tx, key []byte) (ended bool, err error) {
+// trimDamagedEnd removes a damaged record at the end of a feed whose head is damaged too, if that loses no op.
+// The length of the feed is then unknown, so the node gives up the origin, and uses no number twice.
+func trimDamagedEnd(tx session.Tx, key []byte) (ended bool, err error) {
 	var f protocol.Feed
-	how, _ := remakingOf(key)
+	how, _ := remakeMethodOf(key)
 	what, _ := PlanFor(key)
 	switch {
-	case how == packAgain || how == foldAgain:
+	case how == remakePack || how == remakeFold:
 		f, err = replica.RemakeEnd(tx, key)
 	case what.Op != nil:
 		if b, err := tx.Get(key); b != nil || err != nil {

@@ -2,53 +2,24 @@ package repair
 
 import (
 	"bytes"
-	"cmp"
-	"encoding/binary"
 	"errors"
-	"fmt"
 	"maps"
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/session/merge"
 	"github.com/causeway-sync/causeway/internal/sync/origins"
 	"github.com/causeway-sync/causeway/internal/sync/storeread"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/limits"
 	"github.com/causeway-sync/causeway/protocol/replica"
-	"github.com/causeway-sync/causeway/vclock"
 )
 
-// Host does the work of [Repairer]. Its methods may call then at once. Damage that it
-// meets is told by [Repairer.Met].
-type Host interface {
-	View(read func(session.Reader) error) error
-	Update(do func(session.Tx) error, then func(error))
-	// Remake is [Remake].
-	Remake(key []byte, then func(space string, err error))
-	// Fetch asks those who listen at a subject for an op, or the [OtherRegions].
-	Fetch(subject string, ask protocol.OpAsk, then func(answer []byte, err error))
-	// FetchContents asks the core node that the edge is attached to; see [uplink.Uplink.AttachedTo].
-	FetchContents(ask protocol.ContentsAsk, then func(answer []byte, err error))
-	// Wall is the time in milliseconds since 1970.
-	Wall() uint64
-	// Touch has feeds read again from where they end.
-	Touch(heads []protocol.FeedHead)
-	// Rebuilt tells that a session may show something else.
-	Rebuilt(space, session string)
-	// Unanswered tells that nobody had an op; see [uplink.Uplink.Unanswered].
-	Unanswered(ask protocol.OpAsk)
-	// Repaired tells what came of a try, and a record that is damaged still; nil: none is.
-	Repaired(key []byte, err error, left *session.CorruptError)
-}
-
-// OtherRegions stands in place of a subject for the other regions that hold the space of an op. Only core nodes can ask
-// them: at an edge, and in a cluster of one region, [Host.Fetch] fails at once.
-const OtherRegions = "other regions"
-
-// Repairer repairs damaged records, one at a time. It tries again those that it could
-// not repair: perhaps nothing else reads them and finds the damage. It also fetches the
-// contents that an edge has left at the core, which a read meets as it meets damage.
+// Repairer repairs damaged records, one at a time. It remembers the records that it could not repair, because perhaps
+// no later read finds them again. It also fetches the history that an edge has left at the core: a read reports a
+// missing message as it reports damage.
+//
+// The exported methods note what is to do, and start a job for it with [Host.Spawn]. One job works off the queue of
+// damaged records, and each fetch of history is a job too. Repairer has no lock: the host runs one call or job at a time.
 type Repairer struct {
 	Host Host
 	Node string // our name
@@ -56,364 +27,295 @@ type Repairer struct {
 	OnlyCore bool
 	Limits   *limits.Set // for the simulator; nil everywhere else
 
-	open  map[string]*session.CorruptError // met and not repaired, by key
-	waits waiters                          // for the end of a try, by key
-	queue [][]byte
-	busy  bool
-	now   string         // key of the record that is being repaired
-	tries map[string]int // since the queue was empty, by key
+	damaged map[string]*session.CorruptError // reported and not repaired, by key
+	queue   [][]byte                         // keys of the records to try next
+	busy    bool                             // a job is working off the queue
+	current string                           // key of the record that this job is repairing
+	tries   map[string]int                   // of this job, by key
 
-	filling waiters // wait for contents that are being fetched, by key
+	repairWaiters  waiters // wait for the end of a try
+	historyWaiters waiters // wait for a fetch of history
 }
 
-// maxTries bounds how often a record is tried before the next [Repairer.Tick]: what is repaired may stand in
-// its way still.
+// maxTries bounds how often the repair of other records puts a record back into the queue, until the queue is empty.
+// A record that counts as repaired may still block it.
 const maxTries = 4
 
-// maxDamaged bounds the damaged records that are known; the next read finds the others again.
+// maxDamaged bounds the damaged records that a [Repairer] remembers. It tries any further record once for each report.
 const maxDamaged = 64
 
-// Met says that a record is damaged.
-func (r *Repairer) Met(c *session.CorruptError) {
+// ReportDamage starts the repair of a record that a read or a commit could not use, unless the damage is known already.
+func (r *Repairer) ReportDamage(c *session.CorruptError) {
 	if storeread.IsAway(c) {
-		r.fillAll(session.KeysAway(c))
+		r.Host.Spawn(func() { r.fetchAllHistory(session.KeysAway(c)) })
 		return
 	}
 	key := string(c.Key)
-	if r.open[key] != nil {
+	if r.damaged[key] != nil {
 		return
 	}
-	if r.open == nil {
-		r.open = make(map[string]*session.CorruptError)
+	if r.damaged == nil {
+		r.damaged = make(map[string]*session.CorruptError)
 	}
-	if len(r.open) < maxDamaged { // else it is tried once, and again when it is read again
-		r.open[key] = c
+	if len(r.damaged) < maxDamaged {
+		r.damaged[key] = c
 	}
-	r.try(c.Key)
+	r.startRepair(c.Key)
 }
 
-// Mend has a damaged record repaired, and calls then when that was tried, or when the record
-// is sound meanwhile.
-func (r *Repairer) Mend(c *session.CorruptError, then func()) {
+// RequestRepair is [Repairer.ReportDamage] for a client that waits. It calls done as soon as this record has been
+// tried, so the client does not wait for the rest of the queue. If the record is sound by now, it calls done at once.
+func (r *Repairer) RequestRepair(c *session.CorruptError, done func()) {
 	if storeread.IsAway(c) {
-		r.fillIn(c.Key, then)
+		r.startHistoryFetch(c.Key, done)
 		return
 	}
 	key := string(c.Key)
-	if r.open[key] == nil && r.sound(c.Key) {
-		then()
+	if r.damaged[key] == nil && r.isSound(c.Key) {
+		done()
 		return
 	}
-	r.waits.add(c.Key, then)
+	r.repairWaiters.add(c.Key, done)
 	switch {
-	case r.open[key] == nil:
-		r.Met(c)
-	case !r.busy || r.now != key:
-		r.try(c.Key)
+	case r.damaged[key] == nil:
+		r.ReportDamage(c)
+	case !r.busy || r.current != key:
+		r.startRepair(c.Key)
 	}
 }
 
-// sound reports whether a record is there and can be read.
-func (r *Repairer) sound(key []byte) bool {
-	held, err := storeread.Value(r.Host.View, func(v session.Reader) ([]byte, error) { return v.Get(key) })
-	return err == nil && held != nil
-}
-
-// Again has a record tried now, if it is known to be damaged.
-func (r *Repairer) Again(key []byte) {
-	if r.open[string(key)] != nil {
-		r.try(key)
+// RetryAll tries all damaged records again. The host calls it each [RepairEvery], and when a link comes up.
+func (r *Repairer) RetryAll() {
+	for _, key := range r.DamagedKeys() {
+		r.retryIfDamaged([]byte(key))
 	}
 }
 
-// GivenUp says that damaged ops were given up, so that their records are sound again.
-func (r *Repairer) GivenUp(l origins.Loss) {
+// RetryGivenUp tries the records of ops that were given up. Those records are sound again, so the tries succeed.
+func (r *Repairer) RetryGivenUp(l origins.Loss) {
 	for _, op := range l.Ops {
-		r.Again(session.OpKey(op.Space, op.Origin, op.Seq))
+		r.retryIfDamaged(session.OpKey(op.Space, op.Origin, op.Seq))
 	}
 }
 
-func (r *Repairer) try(key []byte) {
-	r.enqueue(key)
-	r.run()
-}
-
-func (r *Repairer) enqueue(key []byte) {
-	if !slices.ContainsFunc(r.queue, func(k []byte) bool { return string(k) == string(key) }) {
-		r.queue = append(r.queue, key)
-	}
-}
-
-// Tick has all of them tried again; it is called each [RepairEvery].
-func (r *Repairer) Tick() {
-	for _, key := range r.Open() {
-		r.Again([]byte(key))
-	}
-}
-
-// Open lists the keys of the records that are damaged and can be repaired.
-func (r *Repairer) Open() []string {
-	return slices.DeleteFunc(slices.Sorted(maps.Keys(r.open)), func(key string) bool {
+// DamagedKeys returns the sorted keys of the records that are damaged and can be repaired.
+func (r *Repairer) DamagedKeys() []string {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(r.damaged)), func(key string) bool {
 		_, err := PlanFor([]byte(key))
 		return err != nil
 	})
 }
 
-func (r *Repairer) run() {
-	if r.busy || len(r.queue) == 0 {
-		return
-	}
-	r.busy, r.tries = true, make(map[string]int)
-	storeread.Repeat(func(then func(more bool)) {
-		key := r.queue[0]
-		r.queue = r.queue[1:]
-		r.now = string(key)
-		r.tries[r.now]++
-		inTheWay := func(c *session.CorruptError, then func()) {
-			if storeread.IsAway(c) {
-				r.fillIn(c.Key, then)
-				return
-			}
-			r.repair(c.Key, func(err error) {
-				r.tried(c.Key, err)
-				then()
-			})
-		}
-		storeread.Retry(func(then func(error)) { r.repair(key, then) }, inTheWay, func(err error) {
-			r.tried(key, err)
-			then(len(r.queue) > 0)
-		})
-	}, func() { r.busy = false })
+// isSound reports whether a record exists and can be read.
+func (r *Repairer) isSound(key []byte) bool {
+	held, err := storeread.Value(r.Host.View, func(v session.Reader) ([]byte, error) { return v.Get(key) })
+	return err == nil && held != nil
 }
 
-// tried notes what came of a try, and tells those that wait for it.
-func (r *Repairer) tried(key []byte, err error) {
+func (r *Repairer) retryIfDamaged(key []byte) {
+	if r.damaged[string(key)] != nil {
+		r.startRepair(key)
+	}
+}
+
+// startRepair puts a record into the queue, and starts the job for the queue unless that job is running.
+func (r *Repairer) startRepair(key []byte) {
+	r.enqueue(key)
+	if !r.busy {
+		r.busy = true
+		r.Host.Spawn(r.repairQueue)
+	}
+}
+
+func (r *Repairer) enqueue(key []byte) {
+	if !slices.ContainsFunc(r.queue, func(k []byte) bool { return bytes.Equal(k, key) }) {
+		r.queue = append(r.queue, key)
+	}
+}
+
+// repairQueue is the job that tries the records of the queue until the queue is empty.
+func (r *Repairer) repairQueue() {
+	r.tries = make(map[string]int)
+	for len(r.queue) > 0 {
+		key := r.queue[0]
+		r.queue = r.queue[1:]
+		r.current = string(key)
+		r.tries[r.current]++
+		err := r.repairWithBlockers(key)
+		r.finishTry(key, err)
+	}
+	r.busy = false
+}
+
+// repairWithBlockers repairs a record. If the repair needs a record that is damaged too, or history that is at the
+// core, it gets that first.
+func (r *Repairer) repairWithBlockers(key []byte) error {
+	var damage storeread.Damage
+	for {
+		err := r.repairRecord(key)
+		blocker := damage.Next(err)
+		switch {
+		case blocker == nil:
+			return err
+		case storeread.IsAway(blocker):
+			r.awaitHistory(blocker.Key)
+		default:
+			err = r.repairRecord(blocker.Key)
+			r.finishTry(blocker.Key, err)
+		}
+	}
+}
+
+// finishTry notes the outcome of a try, reports it to the host, and wakes the clients that wait for the record.
+func (r *Repairer) finishTry(key []byte, err error) {
 	if err == nil {
-		delete(r.open, string(key))
-		for _, other := range r.Open() { // it may have stood in their way
+		delete(r.damaged, string(key))
+		for _, other := range r.DamagedKeys() { // the repaired record may have blocked their repair
 			if r.tries[other] < maxTries {
 				r.enqueue([]byte(other))
 			}
 		}
-		r.queue = slices.DeleteFunc(r.queue, func(k []byte) bool { return string(k) == string(key) })
+		r.queue = slices.DeleteFunc(r.queue, func(k []byte) bool { return bytes.Equal(k, key) })
 	}
 	var left *session.CorruptError
-	for _, k := range slices.Sorted(maps.Keys(r.open)) {
-		left = r.open[k]
-		break
+	if len(r.damaged) > 0 {
+		firstKey := slices.Min(slices.Collect(maps.Keys(r.damaged)))
+		left = r.damaged[firstKey]
 	}
 	r.Host.Repaired(key, err, left)
-	r.waits.wake(key)
+	r.repairWaiters.wake(key)
 }
 
-// repair repairs the record at key; see [PlanFor].
-func (r *Repairer) repair(key []byte, then func(error)) {
-	what, err := PlanFor(key)
+// repairRecord tries once to repair the record at key, in the way that [PlanFor] chooses.
+func (r *Repairer) repairRecord(key []byte) error {
+	plan, err := PlanFor(key)
 	switch {
 	case err != nil:
-		then(err)
-	case what.Op != nil:
-		r.repairOp(*what.Op, then)
-	case what.Remake:
-		r.remake(key, then)
+		return err
+	case plan.Op != nil:
+		return r.repairOp(*plan.Op)
+	case plan.Remake:
+		return r.remakeRecord(key)
 	default:
-		r.Host.Update(func(tx session.Tx) error { return RebuildSession(tx, what.Space, what.Session) }, func(err error) {
-			if err == nil {
-				r.Host.Rebuilt(what.Space, what.Session)
-			}
-			then(err)
-		})
+		return r.rebuildSession(plan.Space, plan.Session)
 	}
 }
 
-// remake makes a record anew from others of the store.
-func (r *Repairer) remake(key []byte, then func(error)) {
-	r.Host.Remake(key, func(space string, err error) {
-		if err != nil || space == "" {
-			then(err) // another damaged record may stand in the way: it has its turn
-			return
-		}
-		var heads []protocol.FeedHead
-		var lost []error
-		err = r.Host.View(func(v session.Reader) (err error) {
-			if lost, err = LeftLost(v, key); err != nil {
-				return err
-			}
-			heads, err = replica.Heads(v, space)
-			return err
-		})
-		for _, damage := range lost {
-			if bad, ok := errors.AsType[*session.CorruptError](damage); ok {
-				r.Met(bad)
-			}
-		}
-		r.Host.Touch(heads)
-		if errors.Is(err, session.ErrCorrupt) {
-			err = nil // all are touched when that one is repaired
-		}
-		then(err)
-	})
+func (r *Repairer) rebuildSession(space, id string) error {
+	err := r.Host.Update(func(tx session.Tx) error { return RebuildSession(tx, space, id) })
+	if err != nil {
+		return err
+	}
+	r.Host.Rebuilt(space, id)
+	return nil
 }
 
-// repairOp fetches a damaged op, unless the store no longer needs it.
-func (r *Repairer) repairOp(ask protocol.OpAsk, then func(error)) {
-	var outdated bool
+// remakeRecord remakes a record from other records of the store, and queues the ops that are still to be fetched.
+func (r *Repairer) remakeRecord(key []byte) error {
+	space, err := r.Host.Remake(key)
+	if err != nil {
+		return err
+	}
+	if space == "" { // no reader of a feed has stopped at this record
+		return nil
+	}
+	var heads []protocol.FeedHead
+	var remaining []error
+	err = r.Host.View(func(v session.Reader) (err error) {
+		if remaining, err = remainingDamage(v, key); err != nil {
+			return err
+		}
+		heads, err = replica.Heads(v, space)
+		return err
+	})
+	for _, damage := range remaining {
+		if c, ok := errors.AsType[*session.CorruptError](damage); ok {
+			r.ReportDamage(c)
+		}
+	}
+	r.Host.Touch(heads)
+	if errors.Is(err, session.ErrCorrupt) {
+		return nil // the repair of that other record touches all feeds
+	}
+	return err
+}
+
+// repairOp fetches a damaged op, unless the store no longer needs it. Then it wakes the readers of the op's feed.
+func (r *Repairer) repairOp(op protocol.OpAsk) error {
+	var needless bool
 	var head protocol.Head
 	err := r.Host.View(func(v session.Reader) (err error) {
-		if outdated, err = Outdated(v, ask); err == nil && outdated {
-			head, err = soundHead(v, ask.Feed)
+		if needless, err = NeedsNoFetch(v, op); err == nil && needless {
+			head, err = headIfSound(v, op.Feed)
 		}
 		return err
 	})
-	done := func(err error) {
-		if err == nil && head.Seq > 0 { // readers that stopped at the damage go on
-			r.Host.Touch([]protocol.FeedHead{{Feed: ask.Feed, Head: head}})
-		}
-		then(err)
+	if err != nil {
+		return err
 	}
-	if err != nil || outdated {
-		done(err)
-		return
-	}
-	r.fetchOf(ask, &head).run(r.Host.Update, func(err error) {
+	if !needless {
+		head, err = r.fetchOp(op)
 		if err != nil {
-			r.Host.Unanswered(ask)
+			r.Host.Unanswered(op)
+			return err
 		}
-		done(err)
-	})
+	}
+	if head.Seq > 0 {
+		r.Host.Touch([]protocol.FeedHead{{Feed: op.Feed, Head: head}})
+	}
+	return nil
 }
 
-// fetchOf returns the fetch of a damaged op, whose commit sets head. It asks the core nodes of this region, then the other
-// regions, and the edges last, because every edge that holds the op answers.
-func (r *Repairer) fetchOf(op protocol.OpAsk, head *protocol.Head) opFetch {
-	f := opFetch{sources: []string{protocol.CoreOpAskSubject, OtherRegions, protocol.OpAskSubject}}
+// fetchOp fetches and stores a damaged op, and returns the head of its feed. It asks the core nodes of this region,
+// then the other regions, and the edges last, because every edge that holds the op answers.
+func (r *Repairer) fetchOp(op protocol.OpAsk) (protocol.Head, error) {
+	sources := []string{protocol.CoreOpAskSubject, OtherRegions}
 	if r.OnlyCore {
-		f.sources = f.sources[1:]
+		sources = []string{OtherRegions}
 	}
-	var ask protocol.OpAsk
-	f.ask = func(source string, then func([]byte, error)) {
-		err := r.Host.View(func(v session.Reader) (err error) {
-			ask, err = questionWithin(v, op, r.Limits)
-			return err
-		})
-		if err != nil {
-			then(nil, err)
-			return
+	for _, source := range sources {
+		if head, err := r.fetchOpFrom(source, op); err == nil {
+			return head, nil
 		}
-		r.Host.Fetch(source, ask, then)
 	}
-	f.accept = func(source string, answer []byte) (func(session.Tx) error, error) {
-		return func(tx session.Tx) (err error) {
-			if err = restoreOp(tx, r.Node, ask, answer, source == protocol.CoreOpAskSubject); err == nil {
-				*head, err = soundHead(tx, ask.Feed)
-			}
-			return err
-		}, nil
-	}
-	tries := 0
-	f.unusable = func(source string, err error) nextTry {
-		if source == protocol.OpAskSubject && errors.Is(err, ErrBadAnswer) { // another node may answer first next time
-			if tries++; !r.Limits.Full(limits.FetchTries, tries, FetchTries) {
-				return askSameSource
-			}
+	for tries := 1; ; tries++ { // after a bad answer, another node may be the first to answer next time
+		head, err := r.fetchOpFrom(protocol.OpAskSubject, op)
+		if !errors.Is(err, ErrBadAnswer) || r.Limits.Full(limits.FetchTries, tries, FetchTries) {
+			return head, err
 		}
-		return askNextSource
 	}
-	return f
 }
 
-// soundHead returns the head of a feed, or zero if the head is damaged. The repair of a head touches all feeds anyway.
-func soundHead(r session.Reader, f protocol.Feed) (protocol.Head, error) {
+// fetchOpFrom asks one source for a damaged op, stores the answer, and returns the head of the op's feed.
+func (r *Repairer) fetchOpFrom(source string, op protocol.OpAsk) (head protocol.Head, err error) {
+	var ask protocol.OpAsk
+	err = r.Host.View(func(v session.Reader) (err error) {
+		ask, err = opQuestionWithin(v, op, r.Limits)
+		return err
+	})
+	if err != nil {
+		return head, err
+	}
+	answer, err := r.Host.Fetch(source, ask)
+	if err != nil {
+		return head, err
+	}
+	fromCore := source == protocol.CoreOpAskSubject
+	err = r.Host.Update(func(tx session.Tx) (err error) {
+		if err := restoreOp(tx, r.Node, ask, answer, fromCore); err != nil {
+			return err
+		}
+		head, err = headIfSound(tx, ask.Feed)
+		return err
+	})
+	return head, err
+}
+
+// headIfSound returns the head of a feed, or zero if the head is damaged. The repair of a head touches all feeds anyway.
+func headIfSound(r session.Reader, f protocol.Feed) (protocol.Head, error) {
 	head, err := replica.HeadOf(r, f)
 	if errors.Is(err, session.ErrCorrupt) {
 		return protocol.Head{}, nil
 	}
 	return head, err
-}
-
-// ErrNoRepair says that a damaged record is of a kind that is not repaired.
-var ErrNoRepair = errors.New("this kind of record is not repaired in place; " +
-	"move the data directory away and start again: what the core holds is fetched, under a new origin")
-
-// ErrBadAnswer says that who answered first has other or damaged content: another
-// node may give the op.
-var ErrBadAnswer = errors.New("the answer is not the op that was asked for")
-
-// Plan is what to do about a damaged record: fetch an op from another replica
-// ([RestoreOp]), build a session again ([RebuildSession]), or make the record
-// anew from others of this store ([Remake]).
-type Plan struct {
-	Op             *protocol.OpAsk
-	Space, Session string // of the session to rebuild
-	Remake         bool
-}
-
-// PlanFor decides what to do about the damaged record at key. It returns
-// [ErrNoRepair] for kinds that hold what nobody can tell again, such as the
-// evidence of a fork. A repair that came to nothing is tried again after
-// RepairEvery.
-func PlanFor(key []byte) (Plan, error) {
-	if how, _ := remakingOf(key); how != noRemake {
-		return Plan{Remake: true}, nil
-	}
-	kind, rest, _ := bytes.Cut(key, []byte("/"))
-	parts := bytes.SplitN(rest, []byte{0}, 3)
-	switch {
-	case len(parts) < 3:
-		return Plan{}, ErrNoRepair
-	case string(kind) == "o" && len(parts[2]) == 8:
-		f := protocol.Feed{Space: string(parts[0]), Origin: vclock.Origin(parts[1])}
-		return Plan{Op: &protocol.OpAsk{Feed: f, Seq: vclock.Seq(binary.BigEndian.Uint64(parts[2]))}}, nil
-	case string(kind) == "s":
-		return Plan{Space: string(parts[0]), Session: string(parts[1])}, nil
-	default:
-		return Plan{}, ErrNoRepair
-	}
-}
-
-// RebuildSession builds a session again: from the ops that its log names, or, if
-// the log is damaged too, from all op records of the space.
-func RebuildSession(tx session.Tx, space, id string) error {
-	err := merge.Rebuild(tx, space, id)
-	if errors.Is(err, session.ErrCorrupt) {
-		err = replica.Rebuild(tx, space, id)
-	}
-	if err != nil {
-		return fmt.Errorf("rebuild session %s of %s: %w", id, space, err)
-	}
-	return nil
-}
-
-// Reconcile builds a session again from its ops where another replica's digest of
-// it tells that ours must be looked at: it shows other state at the same version,
-// or ops that this store holds and the session does not. It leaves all others
-// alone, also those that lack what has not come yet. changed says that the session
-// shows something else now.
-func Reconcile(tx session.Tx, id string, other protocol.Digest) (changed bool, err error) {
-	ask := protocol.DigestAsk{Space: other.Space, Session: id}
-	ours, damage, err := DigestOf(tx, ask)
-	if err != nil {
-		return false, err
-	}
-	held, err := replica.Vector(tx, other.Space)
-	if err != nil {
-		return false, err
-	}
-	hidden := false
-	for o, seq := range other.Vector.All() {
-		hidden = hidden || ours.Vector.At(o) < seq && seq <= held.At(o)
-	}
-	switch {
-	case damage == nil && hidden: // the session's log does not tell of them
-		err = replica.Rebuild(tx, other.Space, id)
-	case damage != nil || ours.Sum != other.Sum && ours.Vector.Compare(other.Vector) == vclock.Equal:
-		err = RebuildSession(tx, other.Space, id)
-	default:
-		return false, nil
-	}
-	if err != nil {
-		return false, fmt.Errorf("rebuild session %s of %s: %w", id, other.Space, err)
-	}
-	now, damage, err := DigestOf(tx, ask)
-	return now.Sum != ours.Sum, cmp.Or(err, damage)
 }

@@ -21,29 +21,24 @@ type mender struct {
 	*syncfixture.Host
 	other  *syncfixture.Host
 	events []string
-	later  func() // a commit that is under way
 }
 
-func (m *mender) Update(do func(session.Tx) error, then func(error)) {
+func (m *mender) Spawn(job func())              { job() }
+func (m *mender) Await(start func(done func())) { start(func() {}) }
+
+func (m *mender) Update(do func(session.Tx) error) error {
 	err := m.Disk.Update(do)
-	m.later = func() {
-		m.events = append(m.events, "commit")
-		then(err)
-	}
+	m.events = append(m.events, "commit")
+	return err
 }
 
-func (m *mender) Remake(_ []byte, then func(string, error)) { then(syncfixture.Space, nil) }
+func (m *mender) Remake([]byte) (string, error) { return syncfixture.Space, nil }
 
-func (m *mender) Fetch(_ string, ask protocol.OpAsk, then func([]byte, error)) {
+func (m *mender) Fetch(_ string, ask protocol.OpAsk) ([]byte, error) {
 	if m.other == nil {
-		then(nil, errors.New("no answer"))
-		return
+		return nil, errors.New("no answer")
 	}
-	var answer []byte
-	then(answer, m.other.Disk.View(func(r session.Reader) (err error) {
-		answer, err = repair.AnswerOp(r, ask)
-		return err
-	}))
+	return storeread.Value(m.other.Disk.View, func(r session.Reader) ([]byte, error) { return repair.AnswerOp(r, ask) })
 }
 
 func (m *mender) Touch(heads []protocol.FeedHead) {
@@ -69,27 +64,27 @@ func TestRepairs(t *testing.T) {
 	r := &repair.Repairer{Host: m, Node: "edge-1"}
 	happens := func(do func(), want ...string) {
 		t.Helper()
-		m.events, m.later = nil, func() {}
+		m.events = nil
 		do()
-		if m.later(); !slices.Equal(m.events, want) {
+		if !slices.Equal(m.events, want) {
 			t.Errorf("got %q, want %q", m.events, want)
 		}
 	}
-	happens(func() { r.Met(&session.CorruptError{Key: op}) }, "nobody has it", "mended: false")
+	happens(func() { r.ReportDamage(&session.CorruptError{Key: op}) }, "nobody has it", "mended: false")
 	m.other = sound
-	happens(r.Tick, "commit", "1 feeds touched", "mended: true")
+	happens(r.RetryAll, "commit", "1 feeds touched", "mended: true")
 	head := []byte("f/" + syncfixture.Space + "\x00" + string(m.Origin()))
-	happens(func() { r.Met(&session.CorruptError{Key: head}) }, "1 feeds touched", "mended: true")
+	happens(func() { r.ReportDamage(&session.CorruptError{Key: head}) }, "1 feeds touched", "mended: true")
 	for i := range repair.MaxDamaged {
-		r.Met(&session.CorruptError{Key: fmt.Appendf(nil, "z/frame/%d", i)}) // nobody can mend those
+		r.ReportDamage(&session.CorruptError{Key: fmt.Appendf(nil, "z/frame/%d", i)}) // nobody can mend those
 	}
-	happens(func() { r.Met(&session.CorruptError{Key: head}) }, "1 feeds touched", "mended: true")
+	happens(func() { r.ReportDamage(&session.CorruptError{Key: head}) }, "1 feeds touched", "mended: true")
 }
 
-// TestMended: what a client asks for waits until the damaged record is repaired, and is refused if that fails.
-func TestMended(t *testing.T) {
+// TestRequestRepair: a client is woken after the try, whether that fails or not, and at once if the record is sound.
+func TestRequestRepair(t *testing.T) {
 	t.Parallel()
-	m := &mender{Host: syncfixture.NewHost(t, "edge-1"), later: func() {}}
+	m := &mender{Host: syncfixture.NewHost(t, "edge-1")}
 	m.Open(syncfixture.Space, "a")
 	sound := &syncfixture.Host{Disk: m.Disk.Clone()}
 	op := session.OpKey(syncfixture.Space, m.Origin(), 1)
@@ -97,26 +92,39 @@ func TestMended(t *testing.T) {
 		t.Fatal("no record is damaged")
 	}
 	r := &repair.Repairer{Host: m, Node: "edge-1"}
-	reads, errs := 0, []error{}
-	read := func() {
-		storeread.Retry(func(then func(error)) {
-			reads++
-			then(m.Disk.View(func(v session.Reader) error {
-				_, err := v.Get(op)
-				return err
-			}))
-		}, r.Mend, func(err error) { errs = append(errs, err) })
+	request := func(want ...string) {
+		t.Helper()
+		m.events = nil
+		r.RequestRepair(&session.CorruptError{Key: op}, func() {
+			m.events = append(m.events, fmt.Sprint("woken, sound: ", r.Sound(op)))
+		})
+		if !slices.Equal(m.events, want) {
+			t.Errorf("got %q, want %q", m.events, want)
+		}
 	}
-	read()
-	if reads != 2 || len(errs) != 1 || !errors.Is(errs[0], session.ErrCorrupt) {
-		t.Fatalf("nobody has the op: %d reads, answers %v, want 2 and ErrCorrupt", reads, errs)
+	request("nobody has it", "mended: false", "woken, sound: false")
+	m.other = sound
+	request("commit", "1 feeds touched", "mended: true", "woken, sound: true")
+	request("woken, sound: true")
+}
+
+// TestClientWaitsOnlyForItsRecord: a client is woken before the next record of the queue is tried.
+func TestClientWaitsOnlyForItsRecord(t *testing.T) {
+	t.Parallel()
+	m := &mender{Host: syncfixture.NewHost(t, "edge-1")}
+	m.Open(syncfixture.Space, "a")
+	op := session.OpKey(syncfixture.Space, m.Origin(), 1)
+	missing := []byte("p/other") // its repair puts the op back into the queue
+	if !m.Disk.Rot(op, rand.New(rand.NewPCG(1, 2))) {
+		t.Fatal("no record is damaged")
 	}
-	m.other, reads, errs = sound, 0, nil
-	if read(); len(errs) != 0 {
-		t.Fatalf("answer %v before the repair", errs)
-	}
-	if m.later(); reads != 2 || !slices.Equal(errs, []error{nil}) {
-		t.Fatalf("after the repair: %d reads, answers %v, want 2 and no error", reads, errs)
+	r := &repair.Repairer{Host: m, Node: "edge-1"}
+	r.ReportDamage(&session.CorruptError{Key: op})
+	m.events = nil
+	r.RequestRepair(&session.CorruptError{Key: missing}, func() { m.events = append(m.events, "woken") })
+	want := []string{"1 feeds touched", "mended: true", "woken", "nobody has it", "mended: false"}
+	if !slices.Equal(m.events, want) {
+		t.Errorf("got %q, want %q", m.events, want)
 	}
 }
 
@@ -134,13 +142,9 @@ func TestRepairsInTheWay(t *testing.T) {
 	}
 	r := &repair.Repairer{Host: m, Node: "edge-1"}
 	done := false
-	m.later = func() {}
-	r.Mend(&session.CorruptError{Key: head}, func() { done = true })
-	for range 3 { // commits: the session in vain, the op, the session
-		m.later()
-	}
-	if !done || !r.Sound(head) || len(r.Open()) != 0 {
-		t.Errorf("done %v, session sound %v, damaged still %q", done, r.Sound(head), r.Open())
+	r.RequestRepair(&session.CorruptError{Key: head}, func() { done = true })
+	if !done || !r.Sound(head) || len(r.DamagedKeys()) != 0 {
+		t.Errorf("done %v, session sound %v, damaged still %q", done, r.Sound(head), r.DamagedKeys())
 	}
 }
 
@@ -153,7 +157,7 @@ type fleet struct {
 	answers    int
 }
 
-func (f *fleet) Fetch(subject string, _ protocol.OpAsk, then func([]byte, error)) {
+func (f *fleet) Fetch(subject string, _ protocol.OpAsk) ([]byte, error) {
 	var all [][]byte
 	if f.edge != nil && subject == protocol.OpAskSubject {
 		all = slices.Repeat([][]byte{f.edge}, f.edges)
@@ -161,11 +165,11 @@ func (f *fleet) Fetch(subject string, _ protocol.OpAsk, then func([]byte, error)
 	if f.core != nil && (!f.released && subject == protocol.CoreOpAskSubject || subject == protocol.OpAskSubject) {
 		all = append(all, f.core)
 	}
-	if f.answers += len(all); len(all) == 0 {
-		then(nil, errors.New("no answer"))
-		return
+	f.answers += len(all)
+	if len(all) == 0 {
+		return nil, errors.New("no answer")
 	}
-	then(all[0], nil)
+	return all[0], nil
 }
 
 // TestCoreIsAskedFirst: a damaged op costs one answer, however many edges hold it. They are asked when the core
@@ -196,14 +200,12 @@ func TestCoreIsAskedFirst(t *testing.T) {
 		"nobody has it":          {fleet{edges: 20}, false, 0},
 	} {
 		f := &c.fleet
-		f.mender = &mender{Host: &syncfixture.Host{Disk: sound.Disk.Clone()}, later: func() {}}
+		f.mender = &mender{Host: &syncfixture.Host{Disk: sound.Disk.Clone()}}
 		if !f.Disk.Rot(op, rand.New(rand.NewPCG(1, 2))) {
 			t.Fatal("no record is damaged")
 		}
 		r := &repair.Repairer{Host: f, Node: "edge-1", OnlyCore: c.onlyCore}
-		for r.Met(&session.CorruptError{Key: op}); r.Busy(); {
-			f.later()
-		}
+		r.ReportDamage(&session.CorruptError{Key: op})
 		lost := slices.Contains(f.events, "nobody has it")
 		if f.answers != c.want || lost != (c.want == 0) || r.Sound(op) == lost {
 			t.Errorf("%s: %d answers, want %d; %q", name, f.answers, c.want, f.events)
@@ -218,9 +220,9 @@ type blocked struct {
 	tries int
 }
 
-func (b *blocked) Remake(_ []byte, then func(string, error)) {
+func (b *blocked) Remake([]byte) (string, error) {
 	b.tries++
-	then("", &session.CorruptError{Key: b.by, Err: errors.New("it does not lead here")})
+	return "", &session.CorruptError{Key: b.by, Err: errors.New("it does not lead here")}
 }
 
 // TestRepairInVain: what stands in the way is not repaired again and again.
@@ -230,18 +232,19 @@ func TestRepairInVain(t *testing.T) {
 	m.Open(syncfixture.Space, "a")
 	b := &blocked{mender: m, by: session.OpKey(syncfixture.Space, m.Origin(), 1)}
 	r := &repair.Repairer{Host: b, Node: "edge-1"}
-	r.Met(&session.CorruptError{Key: []byte("f/" + syncfixture.Space + "\x00" + string(m.Origin()))})
-	if b.tries > 2*repair.MaxTries || len(r.Open()) != 1 {
-		t.Errorf("%d tries, damaged still %q", b.tries, r.Open())
+	r.ReportDamage(&session.CorruptError{Key: []byte("f/" + syncfixture.Space + "\x00" + string(m.Origin()))})
+	if b.tries > 2*repair.MaxTries || len(r.DamagedKeys()) != 1 {
+		t.Errorf("%d tries, damaged still %q", b.tries, r.DamagedKeys())
 	}
 	before := b.tries
-	if r.Tick(); b.tries == before {
+	r.RetryAll()
+	if b.tries == before {
 		t.Error("it is not tried again later")
 	}
 }
 
-func (m *mender) FetchContents(_ protocol.ContentsAsk, then func([]byte, error)) {
-	then(nil, session.ErrHistoryAway)
+func (m *mender) FetchContents(protocol.ContentsAsk) ([]byte, error) {
+	return nil, session.ErrHistoryAway
 }
 
 func (m *mender) Wall() uint64 { return 0 }
@@ -423,7 +426,7 @@ func TestRestoreFromAFoldBeyondTheHead(t *testing.T) {
 		var repaired bool
 		err := p.Disk.Clone().Update(func(tx session.Tx) (err error) {
 			if err = repair.RestoreOpFrom(tx, c.node, ask, syncfixture.Encode(t, protocol.Upload{Frame: fold}), c.fromCore); err == nil {
-				repaired, err = repair.Outdated(tx, ask)
+				repaired, err = repair.NeedsNoFetch(tx, ask)
 			}
 			return err
 		})

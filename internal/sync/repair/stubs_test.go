@@ -108,29 +108,28 @@ type linked struct {
 }
 
 func (l linked) View(read func(session.Reader) error) error { return l.edge.Disk.View(read) }
-func (l linked) Update(do func(session.Tx) error, then func(error)) {
+func (l linked) Update(do func(session.Tx) error) error {
 	err := l.edge.Disk.Update(do)
 	if c, ok := errors.AsType[*session.CorruptError](err); ok {
 		*l.met = append(*l.met, c)
 	}
-	then(err)
+	return err
 }
+func (linked) Spawn(job func())                              { job() }
+func (linked) Await(start func(done func()))                 { start(func() {}) }
 func (linked) Wall() uint64                                  { return 1 }
 func (linked) Touch([]protocol.FeedHead)                     {}
 func (linked) Rebuilt(string, string)                        {}
 func (linked) Unanswered(protocol.OpAsk)                     {}
 func (linked) Repaired([]byte, error, *session.CorruptError) {}
 
-func (l linked) Fetch(_ string, ask protocol.OpAsk, then func([]byte, error)) {
-	l.core.MustView(func(r session.Reader) error { then(repair.AnswerOp(r, ask)); return nil })
+func (l linked) Fetch(_ string, ask protocol.OpAsk) ([]byte, error) {
+	return storeread.Value(l.core.Disk.View, func(r session.Reader) ([]byte, error) { return repair.AnswerOp(r, ask) })
 }
 
-func (l linked) FetchContents(ask protocol.ContentsAsk, then func([]byte, error)) {
-	l.core.MustView(func(r session.Reader) error {
-		question, err := protocol.AppendMessage(nil, ask)
-		then(delivery.AnswerSession(r, question))
-		return err
-	})
+func (l linked) FetchContents(ask protocol.ContentsAsk) ([]byte, error) {
+	question := syncfixture.Encode(l.core.T, ask)
+	return storeread.Value(l.core.Disk.View, func(r session.Reader) ([]byte, error) { return delivery.AnswerSession(r, question) })
 }
 
 // withCore runs a transaction as a client's request does, and fetches from core what it lacks.
@@ -138,17 +137,17 @@ func withCore(p *syncfixture.Peer, core *syncfixture.Peer, do func(session.Tx) e
 	p.T.Helper()
 	var met []*session.CorruptError
 	repairs := repair.Repairer{Host: linked{edge: p, core: core, met: &met}, Node: p.ID.Node}
-	storeread.Retry(func(then func(error)) { then(p.Disk.Update(do)) }, func(c *session.CorruptError, then func()) {
-		repairs.Mend(c, func() {})
-		for i := 0; i < len(met); i++ {
-			repairs.Met(met[i])
-		}
-		then()
-	}, func(err error) {
-		if err != nil {
+	var damage storeread.Damage
+	for err := p.Disk.Update(do); err != nil; err = p.Disk.Update(do) {
+		c := damage.Next(err)
+		if c == nil {
 			p.T.Fatalf("with the core: %v", err)
 		}
-	})
+		repairs.RequestRepair(c, func() {})
+		for i := 0; i < len(met); i++ {
+			repairs.ReportDamage(met[i])
+		}
+	}
 }
 
 // readFeeds reads all ops, as a follower of the space does.
@@ -356,7 +355,7 @@ func TestRetryElsewhere(t *testing.T) {
 	if !ok || !storeread.IsAway(away) {
 		t.Fatalf("a repeat of a message in a stub: %v, want ErrHistoryAway", away)
 	}
-	(&repair.Repairer{Host: linked{edge: thin, core: core, met: new([]*session.CorruptError)}}).Met(away)
+	(&repair.Repairer{Host: linked{edge: thin, core: core, met: new([]*session.CorruptError)}}).ReportDamage(away)
 	thin.MustIngest(retry)
 	core.MustIngest(retry)
 	withCore(thin, core, readSessions)

@@ -80,7 +80,7 @@ func (s Start) mend() error {
 	for {
 		var key []byte
 		err := s.Update(func(tx session.Tx) (err error) {
-			key, err = repair.MendStart(tx)
+			key, err = repair.RepairBeforeStart(tx)
 			return err
 		})
 		if err != nil || key == nil {

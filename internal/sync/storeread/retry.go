@@ -42,36 +42,6 @@ func (d *Damage) Next(err error) *session.CorruptError {
 	return c
 }
 
-// Retry does what a client asked for. If a damaged record is in the way, mend has it
-// repaired (see [repair.Repairer.Mend]), and it is done again: do may run several times.
-func Retry(do func(then func(error)), mend func(c *session.CorruptError, then func()), then func(error)) {
-	do(func(err error) {
-		if err == nil {
-			then(nil)
-		} else {
-			retryAfter(err, do, mend, then)
-		}
-	})
-}
-
-// retryAfter is [Retry] after the first try has failed with err.
-func retryAfter(err error, do func(then func(error)), mend func(c *session.CorruptError, then func()), then func(error)) {
-	var damage Damage
-	Repeat(func(more func(bool)) {
-		c := damage.Next(err)
-		if c == nil {
-			more(false)
-			return
-		}
-		mend(c, func() {
-			do(func(e error) {
-				err = e
-				more(true)
-			})
-		})
-	}, func() { then(err) })
-}
-
 // SessionTimeout is how long a core node may take to send a part of a session, also over a thin link.
 const SessionTimeout = 10 * time.Second
 

@@ -48,7 +48,7 @@ func (l *loser) Rewrite(r origins.Rewrite, then func(origins.Reissued, error)) {
 
 func (l *loser) Lost(loss origins.Loss) { l.loss = loss }
 
-func (l *loser) Update(do func(session.Tx) error, then func(error)) { then(l.Disk.Update(do)) }
+func (l *loser) Update(do func(session.Tx) error) error { return l.Disk.Update(do) }
 
 func (l *loser) Rebuilt(string, string) {}
 
@@ -58,15 +58,14 @@ func (l *loser) Recovered(op protocol.FeedSeq, err error) {
 	}
 }
 
-func (l *loser) Fetch(subject string, ask protocol.OpAsk, then func([]byte, error)) {
+func (l *loser) Fetch(subject string, ask protocol.OpAsk) ([]byte, error) {
 	l.asked = append(l.asked, subject)
 	for _, p := range l.peers {
 		if answer := p.answer(ask); answer != nil {
-			then(answer, nil)
-			return
+			return answer, nil
 		}
 	}
-	then(nil, errors.New("no answer"))
+	return nil, errors.New("no answer")
 }
 
 func (l *loser) answer(ask protocol.OpAsk) (answer []byte) {
@@ -478,7 +477,7 @@ func TestOutlineOfALostOp(t *testing.T) {
 		}
 		return err
 	})
-	thin.MustUpdate(func(tx session.Tx) error { return repair.FillIn(tx, syncfixture.Space, answer, 1) })
+	thin.MustUpdate(func(tx session.Tx) error { return repair.StoreContents(tx, syncfixture.Space, answer, 1) })
 	agree(t, "a c", core, thin)
 }
 
@@ -494,14 +493,13 @@ func TestSeekerTakesOnlyTheLostOp(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	edge.Update(func(tx session.Tx) error {
+	err = edge.Update(func(tx session.Tx) error {
 		_, err := replica.Recover(tx, own)
 		return err
-	}, func(err error) {
-		if !errors.Is(err, replica.ErrFork) {
-			t.Errorf("Recover with a stand-in: %v, want ErrFork", err)
-		}
 	})
+	if !errors.Is(err, replica.ErrFork) {
+		t.Errorf("Recover with a stand-in: %v, want ErrFork", err)
+	}
 	agree(t, "b", edge)
 }
 
