@@ -223,7 +223,8 @@ func TestCallsEndWithTheirContext(t *testing.T) {
 	ctx, cancel := context.WithCancelCause(t.Context())
 	tries := 0
 	c.wait = func(ctx context.Context, _ time.Duration) error {
-		if tries++; tries == 50 {
+		tries++
+		if tries == 50 {
 			cancel(stopped)
 		}
 		return context.Cause(ctx)

@@ -76,7 +76,8 @@ func expect(t testing.TB, changes func(func(session.Change, error) bool), from, 
 		if got := string(c.Message.Content); got != fmt.Sprint(from) {
 			t.Fatalf("got message %s, want %d", got, from)
 		}
-		if from++; from == to {
+		from++
+		if from == to {
 			return last
 		}
 	}
@@ -222,7 +223,8 @@ func TestAnswer(t *testing.T) {
 		if !ok || json.Unmarshal([]byte(data), &w) != nil || w.Stream != "a-1" {
 			continue
 		}
-		if heard = string([]rune(heard)[:w.At]) + w.Delta; !strings.HasPrefix(want, heard) {
+		heard = string([]rune(heard)[:w.At]) + w.Delta
+		if !strings.HasPrefix(want, heard) {
 			t.Fatalf("heard %q, want the beginning of %q", heard, want)
 		}
 	}

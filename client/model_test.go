@@ -27,7 +27,8 @@ func TestAppendForModel(t *testing.T) {
 	for _, want := range cases {
 		var calls []string
 		node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			if calls = append(calls, r.Method); !strings.HasSuffix(r.URL.RawQuery, "for=openai&tokens=9&view=model") {
+			calls = append(calls, r.Method)
+			if !strings.HasSuffix(r.URL.RawQuery, "for=openai&tokens=9&view=model") {
 				t.Errorf("%s: request for %s", want.Name, r.URL)
 			}
 			w.Header().Set("Content-Type", "application/json")

@@ -22,7 +22,8 @@ func runOutbox(t testing.TB, o *Outbox, want int) (sent []Sent) {
 	ctx, enough := context.WithCancel(t.Context())
 	defer enough()
 	err := o.Run(ctx, func(s Sent) {
-		if sent = append(sent, s); len(sent) == want {
+		sent = append(sent, s)
+		if len(sent) == want {
 			enough()
 		}
 	})

@@ -115,7 +115,8 @@ func (s *Session) AskAgain(ctx context.Context, questions ...string) (session.Do
 			ids = append(ids, u.Question)
 		}
 	}
-	if ids = slices.DeleteFunc(ids, func(id string) bool { return known[id].pendingRetry() != "" }); len(ids) == 0 {
+	ids = slices.DeleteFunc(ids, func(id string) bool { return known[id].pendingRetry() != "" })
+	if len(ids) == 0 {
 		return d, nil
 	}
 	return s.patchEntries(ctx, "causeway_unanswered", ids, map[string]any{"retry": rand.Text()})

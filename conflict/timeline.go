@@ -108,7 +108,8 @@ func (t *Timeline) extends(parent uint64, r Rank) bool {
 func (t Timeline) Split(keep int) (older, recent Timeline) {
 	cut, highest := 0, uint64(0) // of the parents before i
 	for i := 1; i <= len(t.Runs)-keep; i++ {
-		if highest = max(highest, t.Runs[i-1].Parent); highest < t.Runs[i].From {
+		highest = max(highest, t.Runs[i-1].Parent)
+		if highest < t.Runs[i].From {
 			cut = i
 		}
 	}
@@ -139,7 +140,8 @@ func (t *Timeline) Move(slot, parent uint64, r Rank, next Successor) error {
 		if err := t.splitAfter(before, next); err != nil {
 			return fmt.Errorf("move slot %d: %w", slot, err)
 		}
-		if i, _ = t.find(slot); t.Runs[i].From != slot {
+		i, _ = t.find(slot)
+		if t.Runs[i].From != slot {
 			return fmt.Errorf("move slot %d, which is no message: %w", slot, ErrNotInTimeline)
 		}
 	}

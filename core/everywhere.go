@@ -164,7 +164,8 @@ func (c *Core) takeEverywhere(ctx context.Context) error {
 			if err != nil && !failing && ctx.Err() == nil {
 				c.log.Warn("a request to erase in all spaces is taken up later", slog.String("id", list[i].ID), slog.Any("error", err))
 			}
-			if failing = err != nil; failing {
+			failing = err != nil
+			if failing {
 				break
 			}
 			delete(met, list[i].ID)

@@ -36,9 +36,11 @@ func (c *Core) carryFiles(ctx context.Context) error {
 	carrying.Go(func() { _ = c.node.Files().RunRefill(ctx) }) // it ends with ctx
 	bringing := make(map[string]bool)
 	for pause := meetRetry; ; {
-		if names, err := c.bus.PeerNames(ctx); err != nil {
+		names, err := c.bus.PeerNames(ctx)
+		slices.Sort(names)
+		if err != nil {
 			c.log.Debug("other core nodes not known", slog.Any("error", err))
-		} else if slices.Sort(names); !slices.Equal(names, c.otherCores()) {
+		} else if !slices.Equal(names, c.otherCores()) {
 			c.filePeers.Store(&names)
 			c.node.Inventory().Refill()
 			pause = peersEvery

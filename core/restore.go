@@ -106,7 +106,8 @@ func (c *Core) lacksOfEdges() completeness.CatchUp {
 			if err != nil {
 				return err
 			}
-			if lacks += uint64(goal - min(goal, head.Seq)); head.Seq >= goal {
+			lacks += uint64(goal - min(goal, head.Seq))
+			if head.Seq >= goal {
 				delete(r.goals, f)
 			}
 		}

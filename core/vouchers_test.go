@@ -211,7 +211,8 @@ func TestReaderCannotForgeReturnedOps(t *testing.T) {
 	m := nats.NewMsg(trust.ViaSubject("core-1", "till-7", protocol.FileSubject("core-1")))
 	m.Data, err = protocol.AppendMessage(nil, part)
 	must(nil, err)
-	if request(m); servesFile(t, core.office.Session(readOnly, "notices"), part.ID, content) {
+	request(m)
+	if servesFile(t, core.office.Session(readOnly, "notices"), part.ID, content) {
 		t.Error("the core has taken a file that no op names")
 	}
 }

@@ -97,7 +97,8 @@ func (e *Edge) await(at Instant, in Awaited) {
 	c := &e.confirm
 	for origin, seq := range in.Ops.All() {
 		f := Feed{Space: in.Space, Origin: origin}
-		if e.needConfirmed(at, f, seq); c.open[f] != 0 {
+		e.needConfirmed(at, f, seq)
+		if c.open[f] != 0 {
 			c.awaited[f], c.nextAwaited, c.pause = true, at, firstConfirmPause
 		}
 	}
@@ -189,7 +190,8 @@ func (e *Edge) confirmAnew(out *EdgeOutput) {
 	clear(c.unheld)
 	slices.SortFunc(out.Unacked, func(a, b FeedSeq) int { return a.Compare(b.Feed) })
 	for f, seq := range c.open { // in any order: each for itself
-		if c.open[f] = min(seq, e.Held(f)); c.open[f] <= c.through[f] {
+		c.open[f] = min(seq, e.Held(f))
+		if c.open[f] <= c.through[f] {
 			delete(c.open, f)
 		}
 	}

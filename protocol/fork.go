@@ -176,7 +176,8 @@ func (e *Edge) uphold(f *upFeed, out *EdgeOutput) {
 // differed has given its content up, and the search would never end. The feed goes on then. A store that still
 // differs says so in its next receipt.
 func (e *Edge) unfounded(f *upFeed, out *EdgeOutput) {
-	if f.search.asked++; f.search.asked > maxPolls {
+	f.search.asked++
+	if f.search.asked > maxPolls {
 		f.search.at, f.expected = f.search.after, false
 		e.uphold(f, out)
 	}

@@ -86,7 +86,8 @@ func (s *stores) poll(out EdgeOutput, up ...string) (facts []Fact, asked int) {
 			if !ok {
 				continue
 			}
-			if asked++; m.Place != ToAllCores {
+			asked++
+			if m.Place != ToAllCores {
 				s.t.Fatalf("%+v goes to %s alone", ask, m.Name)
 			}
 			for _, store := range up {
@@ -103,7 +104,8 @@ func (s *stores) poll(out EdgeOutput, up ...string) (facts []Fact, asked int) {
 			}
 		}
 		if len(next.Send) == 0 && len(next.Facts) == 0 {
-			if s.at = s.at.Later(100 * time.Millisecond); s.at > end {
+			s.at = s.at.Later(100 * time.Millisecond)
+			if s.at > end {
 				return facts, asked
 			}
 			next = s.step(Received{Message: Heartbeat{Attachment: 7}})

@@ -145,7 +145,8 @@ func AppendFrame(b []byte, f *Frame, how Compression) ([]byte, error) {
 	}
 	body := raw
 	if how == Zstd {
-		if body = packer.EncodeAll(raw, nil); len(body) >= len(raw) {
+		body = packer.EncodeAll(raw, nil)
+		if len(body) >= len(raw) {
 			how, body = Plain, raw
 		}
 	}

@@ -24,7 +24,8 @@ func TestLateAnswerExtendsTheAttach(t *testing.T) {
 		}
 		stepE(t, e, ms(2600), answer(first))
 		stepE(t, e, ms(5900), Wake{})
-		if stepE(t, e, ms(6000), answer(second)); (e.down.state == joined) != ours {
+		stepE(t, e, ms(6000), answer(second))
+		if (e.down.state == joined) != ours {
 			t.Errorf("late answer is ours: %v; state %d", ours, e.down.state)
 		}
 	}

@@ -248,7 +248,8 @@ func TestWindow(t *testing.T) {
 	if after := dumpCore(c); after != before {
 		t.Errorf("the refused credit changed\n%s\nto\n%s", before, after)
 	}
-	if out = stepC(t, c, at, Received{From: "edge-1", Message: Credit{id, sent + 1}}); len(out.Missing) != 1 {
+	out = stepC(t, c, at, Received{From: "edge-1", Message: Credit{id, sent + 1}})
+	if len(out.Missing) != 1 {
 		t.Errorf("after credit: %+v", out)
 	}
 }

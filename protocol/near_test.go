@@ -24,7 +24,8 @@ func TestBrought(t *testing.T) {
 	req := sent[Attach](t, out.Send).Request
 	stepE(t, e, 2, Received{Message: Attached{req, 9, "core-1", "i", 1, 1, 4, nil, 0, false, 0, false, 0, Part{N: 1}, false, 0, false}})
 	stepE(t, e, 3, Persisted{Feed: foreign, Head: Head{2, two}})
-	if out = stepE(t, e, 4, Brought{Feed: foreign, From: 1}); len(out.Ask)+len(out.Publish) != 0 {
+	out = stepE(t, e, 4, Brought{Feed: foreign, From: 1})
+	if len(out.Ask)+len(out.Publish) != 0 {
 		t.Fatalf("without a pause: %+v", out)
 	}
 	stepE(t, e, 5, Persisted{Feed: foreign, Head: f.Head()})
@@ -69,7 +70,8 @@ func TestBrought(t *testing.T) {
 		t.Errorf("a core store holds it, and the feed is busy: %+v", e.work.busy.sorted()[0])
 	}
 	for _, in := range []Brought{{Feed: foreign, From: 4}, {Feed: foreign}, {Feed: Feed{"s1", "edge-3~a"}, From: 1}} {
-		if out = stepE(t, e, Instant(76*time.Second), in); len(e.work.busy) != 0 {
+		out = stepE(t, e, Instant(76*time.Second), in)
+		if len(e.work.busy) != 0 {
 			t.Errorf("%+v, which is not held: %+v", in, out)
 		}
 	}
@@ -84,7 +86,8 @@ func TestIngestedLate(t *testing.T) {
 	stepE(t, e, 2, Received{Message: Attached{sent[Attach](t, out.Send).Request, 9, "core-1", "i", 1, 1, 4, nil, 0, false, 0, false, 0, Part{N: 1}, false, 0, false}})
 	stepE(t, e, 3, Persisted{Feed: f.Feed, Head: f.Head()})
 	stepE(t, e, 4, Ingested{Attachment: 8, N: 1, Of: &Ingest{Frames: []Frame{f}}})
-	if out = stepE(t, e, Instant(2500*time.Millisecond), Wake{}); len(out.Ask) != 1 || out.Ask[0].Feed != f.Feed {
+	out = stepE(t, e, Instant(2500*time.Millisecond), Wake{})
+	if len(out.Ask) != 1 || out.Ask[0].Feed != f.Feed {
 		t.Errorf("the stream is asked for %+v, want %v", out.Ask, f.Feed)
 	}
 }

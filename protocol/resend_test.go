@@ -104,10 +104,12 @@ func TestResendAsksTheStores(t *testing.T) {
 				t.Fatalf("the stores are asked for %v, want %v", ask.Feeds, feed)
 			}
 			f := r.e.feeds[feed]
-			if r.receipts(at, 3, "core-1", "core-2"); f.next != 1 {
+			r.receipts(at, 3, "core-1", "core-2")
+			if f.next != 1 {
 				t.Errorf("op %d goes up next, want 1: the third store may have lost it", f.next)
 			}
-			if r.receipts(at, 3, "core-3"); f.pending() {
+			r.receipts(at, 3, "core-3")
+			if f.pending() {
 				t.Errorf("op %d goes up though no store lacks it", f.next)
 			}
 		})
@@ -141,7 +143,8 @@ func TestReleasedOpsAreResentUntilAStoreHasThem(t *testing.T) {
 		Incarnation: "s1", Stores: 3, StoresRequired: 2, Partitions: 4, Spaces: []SpaceState{{Space: feedA.Space}}}})
 	f := r.e.feeds[feedA]
 	stepE(t, r.e, 3, SubjectHead{Feed: feedA, Attempt: f.attempt})
-	if stepE(t, r.e, 4, Published{feedA, f.attempt, r.ops.Head(), 1}); f.pending() {
+	stepE(t, r.e, 4, Published{feedA, f.attempt, r.ops.Head(), 1})
+	if f.pending() {
 		t.Fatalf("op %d goes up next, want none: the stream has all", f.next)
 	}
 
@@ -149,10 +152,12 @@ func TestReleasedOpsAreResentUntilAStoreHasThem(t *testing.T) {
 	if ask := sent[HeadsAsk](t, stepE(t, r.e, at, Wake{}).Send); !slices.Equal(ask.Feeds, []Feed{feedA}) {
 		t.Fatalf("the stores are asked for %v, want %v", ask.Feeds, feedA)
 	}
-	if r.receipts(at, 0, "core-1"); f.next != 1 {
+	r.receipts(at, 0, "core-1")
+	if f.next != 1 {
 		t.Errorf("op %d goes up next, want 1, which the store still lacks", f.next)
 	}
-	if r.receipts(at, 3, "core-1", "core-2", "core-3"); f.pending() || f.waiting() {
+	r.receipts(at, 3, "core-1", "core-2", "core-3")
+	if f.pending() || f.waiting() {
 		t.Errorf("pending %v, waiting %v, want neither: all stores have the ops", f.pending(), f.waiting())
 	}
 }

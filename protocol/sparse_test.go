@@ -35,7 +35,8 @@ func TestSparseFrames(t *testing.T) {
 		"no entries":             func(f *Frame) { f.Entries = nil },
 	} {
 		f := sparseFrame()
-		if spoil(&f); f.Verify() == nil {
+		spoil(&f)
+		if f.Verify() == nil {
 			t.Errorf("a frame with %s is accepted", name)
 		}
 	}

@@ -442,7 +442,8 @@ func (w *world) read(n *node, r ReadMissing) {
 func (w *world) hit(kind, to string) string {
 	for i, f := range w.faults {
 		if f.kind == kind && (f.to == "" || f.to == to) {
-			if f.count--; f.count == 0 {
+			f.count--
+			if f.count == 0 {
 				w.faults = slices.Delete(w.faults, i, i+1)
 			}
 			return f.what

@@ -37,7 +37,8 @@ func (h *uplinkHost) Show(set *ahead.Set, space, id string, dropped error) {
 	if h.ahead.Of(space, id) == nil {
 		h.n.w.facts["session_ahead"]++
 	}
-	if h.ahead = set; dropped != nil {
+	h.ahead = set
+	if dropped != nil {
 		h.n.w.say(trace.Event{Kind: trace.EvFact, Node: h.n.lane, What: "session_dropped", Space: space, Session: id, Detail: dropped.Error()})
 		h.fellBack()
 	}

@@ -47,7 +47,8 @@ func (b *bus) toServer(n *node, data []byte, what string, then func(*node, []byt
 	if server == n { // its own
 		why := b.w.cause
 		b.w.after(inProcess, func() {
-			if b.w.cause = why; n.up {
+			b.w.cause = why
+			if n.up {
 				then(n, data, 0)
 			}
 		})

@@ -30,7 +30,8 @@ const keptIssued = 8
 // node also makes some: of each space and of its first session.
 func (n *node) checkVersions() {
 	w := n.w
-	if n.sweeps++; w.plan.Wide == 0 || n.sweeps%8 != 0 {
+	n.sweeps++
+	if w.plan.Wide == 0 || n.sweeps%8 != 0 {
 		return
 	}
 	n.look(func(r session.Reader) error {
@@ -145,7 +146,8 @@ func (n *node) checkShort(in protocol.CoreInput) {
 			if !short || sender.short.request != asked.Attach.Request {
 				continue
 			}
-			if n.w.facts["attach_shortened"]++; asked.Short[s.Space].Checkpoint != s.Checkpoint {
+			n.w.facts["attach_shortened"]++
+			if asked.Short[s.Space].Checkpoint != s.Checkpoint {
 				n.w.facts["checkpoint_lacking"]++
 			}
 			for _, h := range s.Feeds {

@@ -19,7 +19,8 @@ func TestNothingIsReadBeforeItIsDurable(t *testing.T) {
 	n := w.byLane["edge-1"]
 	told := 0
 	n.put(intake, "t/a", func(err error) {
-		if told++; err != nil || n.has(t, "t/a") == "" {
+		told++
+		if err != nil || n.has(t, "t/a") == "" {
 			t.Errorf("told %v, and the store shows %q", err, n.has(t, "t/a"))
 		}
 	})
@@ -186,7 +187,8 @@ func TestFullDisk(t *testing.T) {
 	}
 	n.crash()
 	n.start()
-	if w.pass(3 * time.Second); n.up {
+	w.pass(3 * time.Second)
+	if n.up {
 		t.Error("a node has started although it cannot store its new origin")
 	}
 	end()

@@ -81,7 +81,8 @@ func TestLevelCoreNeedsADestroyedMajority(t *testing.T) {
 		{"a majority", plan.Fault{Kind: plan.Wipe, At: w.now, Nodes: everybody[:2]}, map[string]int{"disk_lost": 1, "core_destroyed": 1}},
 	} {
 		w.plan.Faults = []plan.Fault{c.plan}
-		if w.excuse(); !maps.Equal(w.excused, c.want) || w.history.ExcusedCalls[call.ID] != (len(c.want) == 2) {
+		w.excuse()
+		if !maps.Equal(w.excused, c.want) || w.history.ExcusedCalls[call.ID] != (len(c.want) == 2) {
 			t.Errorf("%s: excused are %v and the calls %v, want %v", c.what, w.excused, w.history.ExcusedCalls, c.want)
 		}
 	}

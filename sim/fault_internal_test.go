@@ -203,7 +203,8 @@ func TestBitFlip(t *testing.T) {
 	other := w.byLane["edge-2"]
 	other.disk.mem.Rot(other.disk.pick("op", w.chance.disk), w.chance.disk)
 	_, err := other.ops("default")
-	if other.noticed(err); len(w.problems) != 1 {
+	other.noticed(err)
+	if len(w.problems) != 1 {
 		t.Errorf("damage that nobody did gives the problems %v, want one", w.problems)
 	}
 }

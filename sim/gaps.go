@@ -42,7 +42,8 @@ func (n *node) judgeAbsence(id int, g completeness.Gaps, err error) {
 	if c.Seen != nil && c.Seen.Gone == observe.Gone(session.ErrNoSession) {
 		err = session.ErrNoSession
 	}
-	if _, c.Away = errors.AsType[*completeness.AwayError](g.Judge(err)); c.Away {
+	_, c.Away = errors.AsType[*completeness.AwayError](g.Judge(err))
+	if c.Away {
 		n.w.facts["told_away"]++
 	} else if errors.Is(err, session.ErrNoSession) {
 		if c.Reused {

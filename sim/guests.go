@@ -43,7 +43,8 @@ func (n *node) visit(c *plan.Call, serve func(stale bool, err error)) {
 			n.checkWhole(c, begun)
 		}
 		serve(seen != 0, err)
-		if served = true; leave != nil {
+		served = true
+		if leave != nil {
 			leave()
 		}
 	}})

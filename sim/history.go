@@ -61,7 +61,8 @@ func (w *world) notePublished(f *protocol.Frame) {
 	chain := f.Prev
 	for _, e := range f.Entries {
 		link := chainLink{before: chain, op: e}
-		if chain = chain.Next(e.Hash); !e.Hollow {
+		chain = chain.Next(e.Hash)
+		if !e.Hollow {
 			w.published[e.Hash], w.chains[chain] = e.Bytes, link
 		}
 	}
@@ -177,7 +178,8 @@ func (f filledIn) Get(key []byte) ([]byte, error) {
 func (f filledIn) Scan(prefix, from []byte, reverse bool) iter.Seq2[session.Entry, error] {
 	return func(yield func(session.Entry, error) bool) {
 		for e, err := range f.Reader.Scan(prefix, from, reverse) {
-			if e.Value = f.whole(e.Key, e.Value); !yield(e, err) {
+			e.Value = f.whole(e.Key, e.Value)
+			if !yield(e, err) {
 				return
 			}
 		}

@@ -101,7 +101,8 @@ func (w *world) eachStreamed(s *stream, f protocol.Feed, visit func(*ledger.Op))
 			if c.gone {
 				continue
 			}
-			if m = s.at(c, seq); m == nil {
+			m = s.at(c, seq)
+			if m == nil {
 				break
 			}
 		}

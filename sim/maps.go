@@ -81,10 +81,12 @@ func (n *node) learnMaps(list ...int) {
 			w.placed = w.maps.Map()
 		}
 	}
-	if n.placed = n.maps.Map(); n.placed == before {
+	n.placed = n.maps.Map()
+	if n.placed == before {
 		return
 	}
-	if n.checkMaps(); n.core == nil {
+	n.checkMaps()
+	if n.core == nil {
 		n.tellRegion()
 		return
 	}

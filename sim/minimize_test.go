@@ -24,7 +24,8 @@ func TestOnlyTheCauseAndTheCoreRemain(t *testing.T) {
 	t.Parallel()
 	best := largePlan()
 	minimizePlan(best, 1, 1000, func(p *plan.Plan) (fails, stop bool) {
-		if fails = slices.ContainsFunc(p.Faults, func(f plan.Fault) bool { return f.Kind == plan.Wipe }); fails {
+		fails = slices.ContainsFunc(p.Faults, func(f plan.Fault) bool { return f.Kind == plan.Wipe })
+		if fails {
 			best = p
 		}
 		return fails, false

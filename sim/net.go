@@ -220,7 +220,8 @@ func (t *network) sendStream(p *path, m parcel) {
 	rng, q := t.w.chance.net, &p.quality
 	delay := p.delay()
 	for wait := tcpRetry; p.loses(rng) || p.hit("corrupt", &p.corrupt, q.Corrupt, rng); wait *= 2 {
-		if delay += wait; delay > breakAfter {
+		delay += wait
+		if delay > breakAfter {
 			t.giveUp(p)
 			m.lost("connection given up")
 			return

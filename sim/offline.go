@@ -78,7 +78,8 @@ func (n *node) checkOfflineRead(c *plan.Call, err error) {
 	if err == nil {
 		values, err = n.readValues(t)
 	}
-	if n.mustAnswer(t, err); values > 0 {
+	n.mustAnswer(t, err)
+	if values > 0 {
 		n.w.facts["value_read_offline"]++
 	}
 }

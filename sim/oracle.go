@@ -365,7 +365,8 @@ func (w *world) forged(answer []byte) []byte {
 		return answer
 	}
 	if w.phase != safety {
-		if w.forgedLate++; w.forgedLate >= w.limits.Of(limits.FetchTries, repair.FetchTries) {
+		w.forgedLate++
+		if w.forgedLate >= w.limits.Of(limits.FetchTries, repair.FetchTries) {
 			return answer
 		}
 	}

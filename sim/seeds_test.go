@@ -35,7 +35,8 @@ func parseSeeds(text string) ([]listedSeed, error) {
 	var single, ranged []listedSeed
 	for line := range strings.Lines(text) {
 		line, _, _ = strings.Cut(line, "#")
-		if line = strings.Join(strings.Fields(line), " "); line == "" {
+		line = strings.Join(strings.Fields(line), " ")
+		if line == "" {
 			continue
 		}
 		m := seedLine.FindStringSubmatch(line)

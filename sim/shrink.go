@@ -17,7 +17,8 @@ func Shrink(failed *Result, runs int, stop func() bool) *Result {
 	same := func(v check.Violation) bool { return failed.Failed() && v.Check == failed.Problems[0].Check }
 	minimizePlan(failed.Plan, failed.Seed, runs, func(p *plan.Plan) (fails, stopped bool) {
 		r, err := Run(p, failed.Seed, Options{Stop: stop})
-		if fails = err == nil && slices.ContainsFunc(r.Problems, same); fails {
+		fails = err == nil && slices.ContainsFunc(r.Problems, same)
+		if fails {
 			best = r
 		}
 		return fails, errors.Is(err, ErrStopped)

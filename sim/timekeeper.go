@@ -127,7 +127,8 @@ func (k *timekeeper) note(f clocksync.Fact) {
 	case clocksync.Jumped:
 		name = "time_set"
 	case clocksync.Alarmed:
-		if name = "clock_alarm_over"; f.On {
+		name = "clock_alarm_over"
+		if f.On {
 			name = "clock_alarm"
 		}
 	case clocksync.Judged:

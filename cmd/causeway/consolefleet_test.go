@@ -247,7 +247,8 @@ func TestConsoleOfAChain(t *testing.T) {
 		})
 	}
 	var all struct{ Edges []service.EdgeStatus }
-	if e2etest.Call(t, "GET", c.url+"/v1/cluster", nil, 200, &all); len(all.Edges) != chainShops {
+	e2etest.Call(t, "GET", c.url+"/v1/cluster", nil, 200, &all)
+	if len(all.Edges) != chainShops {
 		t.Errorf("/v1/cluster has %d edges, want all", len(all.Edges))
 	}
 	for _, query := range []string{"condition=sad", "offset=-1", "limit=0"} {

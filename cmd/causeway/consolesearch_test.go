@@ -23,7 +23,8 @@ func searchedNode(t *testing.T) (url string) {
 	post("/ann-7/messages", `{"role": "user", "content": "Good morning."}`)
 	post("/ann-7/messages", `{"id": "leak", "role": "user", "content": "<aside id=foreign>🙂👍🏽</aside> My Café kettle leaks."}`)
 	for i := range 80 {
-		if post("/ann-7/messages", `{"role": "user", "content": "And the kettle?"}`); i == 30 {
+		post("/ann-7/messages", `{"role": "user", "content": "And the kettle?"}`)
+		if i == 30 {
 			post("/ann-7/messages", `{"role": "assistant", "tool_calls": [{"id": "c", "name": "order", "arguments": {}}]}`)
 			post("/ann-7/messages", `{"role": "tool", "tool_call_id": "c", "content": "number 47110930"}`)
 		}

@@ -19,7 +19,8 @@ func (o operator) tabsTo(text string) {
 	o.t.Helper()
 	o.sees(text)
 	for range 70 {
-		if o.Keys("\t"); o.Eval(fmt.Sprintf(`document.activeElement.matches("a, button") && %s.startsWith(%q)`, focusedText, text)) == "true" {
+		o.Keys("\t")
+		if o.Eval(fmt.Sprintf(`document.activeElement.matches("a, button") && %s.startsWith(%q)`, focusedText, text)) == "true" {
 			return
 		}
 	}

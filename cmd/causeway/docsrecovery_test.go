@@ -435,7 +435,8 @@ func (f *fleet) count(hosts ...string) (s stock) {
 			f.must(err)
 			content, err := io.ReadAll(file)
 			f.must(err)
-			if f.must(file.Close()); !bytes.Equal(content, p.content) {
+			f.must(file.Close())
+			if !bytes.Equal(content, p.content) {
 				f.t.Fatalf("%s has other bytes for the file %s", host, p.file)
 			}
 		}

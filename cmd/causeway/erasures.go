@@ -86,7 +86,8 @@ func allErasures(ctx context.Context, api *client.Client, path string, query url
 		if err := apiGet(ctx, api, path+"?"+query.Encode(), &page); err != nil {
 			return nil, err
 		}
-		if all = append(all, page.Erasures...); page.Next == "" {
+		all = append(all, page.Erasures...)
+		if page.Next == "" {
 			return all, nil
 		}
 		query.Set("after", page.Next)

@@ -63,7 +63,8 @@ func checkFlagHelp(t *testing.T, c command, help string) {
 	for _, m := range regexp.MustCompile(`(?m)^ +--?(\S+)`).FindAllStringSubmatch(help, -1) {
 		listed = append(listed, m[1])
 	}
-	if slices.Sort(listed); !slices.Equal(listed, flagNames(fs)) {
+	slices.Sort(listed)
+	if !slices.Equal(listed, flagNames(fs)) {
 		t.Errorf("the help lists the flags %q, want %q", listed, flagNames(fs))
 	}
 	for _, section := range groupFlags(fs, c.flagGroups) {

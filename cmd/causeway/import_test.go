@@ -178,7 +178,8 @@ func TestImportResumes(t *testing.T) {
 		}
 		left := 5 * round // calls until the disk is full
 		svc.Fail = func(session.Command) error {
-			if left--; left < 0 {
+			left--
+			if left < 0 {
 				return refusal.ErrDiskReserve
 			}
 			return nil

@@ -43,7 +43,8 @@ func clusterPlace(ctx context.Context, args []string, std streams) error {
 		case err != nil:
 			return err
 		case told.Waits != "":
-			if placedAt = time.Now(); told.Waits != said {
+			placedAt = time.Now()
+			if told.Waits != said {
 				said = told.Waits
 				fmt.Fprintln(std.err, "waiting:", said)
 			}
@@ -73,8 +74,11 @@ func showPlaced(out io.Writer, pattern string, told trust.AdminTold) (err error)
 	fmt.Fprintf(out, "%s is %s. ", pattern, m.Describe(m.Rule(pattern)))
 	if silent := unconfirmed(told); len(silent) == 0 {
 		fmt.Fprintln(out, "All regions have confirmed")
-	} else if fmt.Fprintf(out, "NOT confirmed by %s, where the old rule holds until a link is back\n", strings.Join(silent, ", ")); m.Rule(pattern).Pinned {
-		err = errors.New("the pin is not in force everywhere; run the same command again when all regions are linked")
+	} else {
+		fmt.Fprintf(out, "NOT confirmed by %s, where the old rule holds until a link is back\n", strings.Join(silent, ", "))
+		if m.Rule(pattern).Pinned {
+			err = errors.New("the pin is not in force everywhere; run the same command again when all regions are linked")
+		}
 	}
 	for _, r := range m.Exceptions(pattern) {
 		fmt.Fprintf(out, "EXCEPT %s, which has a rule of its own and is %s\n", r.Pattern, m.Describe(&r))

@@ -172,7 +172,8 @@ func sessionAppend(ctx context.Context, args []string, std streams) error {
 		return err
 	}
 	texts := rest[1:]
-	if d.Role = role; role == "" {
+	d.Role = role
+	if role == "" {
 		if len(texts) == 0 {
 			return usagef("session append: the role is missing")
 		}
@@ -303,7 +304,8 @@ func sessionList(ctx context.Context, args []string, std streams) error {
 		if err != nil {
 			return err
 		}
-		if count++; count == *limit {
+		count++
+		if count == *limit {
 			break
 		}
 	}

@@ -67,7 +67,8 @@ type breakingWriter struct {
 func (w *breakingWriter) Flush() { w.ResponseWriter.(http.Flusher).Flush() }
 
 func (w *breakingWriter) Write(b []byte) (int, error) {
-	if w.left--; w.left < 0 {
+	w.left--
+	if w.left < 0 {
 		w.before()
 		panic(http.ErrAbortHandler)
 	}
@@ -114,7 +115,8 @@ func (k *talk) attempt(ctx context.Context, node, question string, limit time.Du
 		if err := json.Unmarshal(data, &event); err != nil || event.Type == "response.completed" || event.Type == "response.failed" {
 			return event.Response, err
 		}
-		if events--; events == 0 {
+		events--
+		if events == 0 {
 			break
 		}
 	}

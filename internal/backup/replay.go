@@ -56,7 +56,8 @@ func (p *replay) begin() error {
 
 func (p *replay) put(e session.Entry) error {
 	p.batch = append(p.batch, e)
-	if p.bytes += len(e.Value); p.bytes < batchBytes {
+	p.bytes += len(e.Value)
+	if p.bytes < batchBytes {
 		return nil
 	}
 	return p.commit()

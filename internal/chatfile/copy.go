@@ -115,9 +115,11 @@ func newTurn(m *session.CopiedMessage, before string) (Turn, error) {
 		if err != nil {
 			return t, err
 		}
-		if t.ContextSet = find(meta, contextSet); isObject(t.ContextSet) {
+		t.ContextSet = find(meta, contextSet)
+		if isObject(t.ContextSet) {
 			meta = slices.DeleteFunc(meta, func(m member) bool { return m.name == contextSet })
-			if list[at].value = objectFrom(meta); len(meta) == 0 {
+			list[at].value = objectFrom(meta)
+			if len(meta) == 0 {
 				list = slices.Delete(list, at, at+1)
 			}
 		} else {

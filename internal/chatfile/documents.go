@@ -133,7 +133,8 @@ func (d *documents) returns(text []byte) error {
 	d.line--
 	for line := range bytes.SplitSeq(text, []byte("\r")) {
 		d.line++
-		if line = bytes.TrimSpace(line); len(line) == 0 {
+		line = bytes.TrimSpace(line)
+		if len(line) == 0 {
 			continue
 		}
 		var doc json.RawMessage
@@ -151,7 +152,8 @@ func (d *documents) read() ([]byte, error) {
 	long := false
 	for {
 		piece, err := d.in.ReadSlice('\n')
-		if long = long || len(line)+len(piece) > MaxBytes; !long {
+		long = long || len(line)+len(piece) > MaxBytes
+		if !long {
 			line = append(line, piece...)
 		}
 		if errors.Is(err, bufio.ErrBufferFull) {
@@ -218,7 +220,8 @@ func (d *documents) value(dec *json.Decoder, lines *lineCounter) error {
 			return insideArray(err)
 		}
 		if len(items) > 0 || isItem(doc) {
-			if items = append(items, doc); len(items) == 1 {
+			items = append(items, doc)
+			if len(items) == 1 {
 				first = begin(doc)
 			}
 			continue

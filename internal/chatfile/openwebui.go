@@ -28,7 +28,8 @@ func (c *Conversation) readOpenWebUI(doc object, list []member) error {
 		system: cmp.Or(chat.object("params").text("system"), chat.text("system")), current: chat.object("history").text("currentId"),
 		owner: doc.text("user_id"),
 	}
-	if c.ID = x.id; x.created == nil {
+	c.ID = x.id
+	if x.created == nil {
 		x.created = chat["timestamp"]
 	}
 	tree := chat.object("history").object("messages")
@@ -53,7 +54,8 @@ func (c *Conversation) readOpenWebUI(doc object, list []member) error {
 			if id == "" && repeats {
 				continue
 			}
-			if id = cmp.Or(id, "message-"+strconv.Itoa(i+1)); tree[id] == nil && !(repeats && seen[id]) {
+			id = cmp.Or(id, "message-"+strconv.Itoa(i+1))
+			if tree[id] == nil && !(repeats && seen[id]) {
 				parent := before
 				if _, named := asObject(one)["parentId"]; named {
 					parent = asObject(one).text("parentId")

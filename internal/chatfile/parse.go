@@ -121,7 +121,8 @@ func fromMessages(list []member, name string) (Conversation, error) {
 	}
 	id := ""
 	for _, one := range []string{"id", "session_id", "conversation_id", "thread_id"} {
-		if id = idOf(find(list, one)); id != "" {
+		id = idOf(find(list, one))
+		if id != "" {
 			break
 		}
 	}

@@ -304,7 +304,8 @@ func (c *Conversation) name() error {
 		if err := json.Compact(&b, said); err != nil {
 			return fmt.Errorf("turns[%d]: %w", i, err)
 		}
-		if size += b.Len(); i > from && (i-from == partMessages || size > partBytes) {
+		size += b.Len()
+		if i > from && (i-from == partMessages || size > partBytes) {
 			from, size = i, b.Len()
 		}
 		rec := session.MessageRecord{}

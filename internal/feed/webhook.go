@@ -193,7 +193,8 @@ func answered(answer *http.Response, body []byte) failure {
 	case http.StatusNotImplemented, http.StatusHTTPVersionNotSupported:
 		f.lasting = true
 	default:
-		if f.lasting = status < 500; !f.lasting {
+		f.lasting = status < 500
+		if !f.lasting {
 			f.smaller = mayHelp
 		}
 	}

@@ -156,7 +156,8 @@ func TestHTTPSVersions(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if resp.Body.Close(); resp.StatusCode != 200 || resp.Proto != "HTTP/1.1" {
+		resp.Body.Close()
+		if resp.StatusCode != 200 || resp.Proto != "HTTP/1.1" {
 			t.Errorf("a client that offers %q gets %d over %s", offered, resp.StatusCode, resp.Proto)
 		}
 

@@ -108,7 +108,8 @@ func (p *Pool) post(ctx context.Context, x *exchange, route string, body []byte,
 		return x.explain(ctx, calling, err)
 	}
 	defer resp.Body.Close()
-	if x.body = resp.Body; resp.StatusCode != http.StatusOK {
+	x.body = resp.Body
+	if resp.StatusCode != http.StatusOK {
 		x.hear(1)
 		return x.explain(ctx, calling, x.statusError(resp))
 	}
@@ -131,7 +132,8 @@ func (p *Pool) send(ctx context.Context, x *exchange, method, route string, body
 	if route == chatRoute || route == responsesRoute {
 		req.Header.Set("Accept", "text/event-stream")
 	}
-	if x.sentKey = *x.key.Load(); x.sentKey != "" {
+	x.sentKey = *x.key.Load()
+	if x.sentKey != "" {
 		req.Header.Set("Authorization", "Bearer "+x.sentKey)
 	}
 	return p.sendAgainIfClosed(req)

@@ -23,7 +23,8 @@ func (p *Pool) Embed(ctx context.Context, r Request) (json.RawMessage, error) {
 		if s.name != r.Model {
 			continue
 		}
-		switch model = cmp.Or(model, s.Model); {
+		model = cmp.Or(model, s.Model)
+		switch {
 		case s.Model != model || !s.serves(r.Space, r.Pinned):
 		case p.isDown(s):
 			down = append(down, s)
@@ -47,7 +48,8 @@ func (p *Pool) Embed(ctx context.Context, r Request) (json.RawMessage, error) {
 		if !failed {
 			return answer.body, err
 		}
-		if none.add(why); why.status == 0 { // a status may mean only that this is no model for embeddings
+		none.add(why)
+		if why.status == 0 { // a status may mean only that this is no model for embeddings
 			p.failed(s, why)
 		}
 	}

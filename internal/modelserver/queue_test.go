@@ -196,7 +196,8 @@ func TestOtherClientsOfAServerShortenNoLaterTurn(t *testing.T) {
 		p := s.open(t, slotSite)
 		r, limit := storedChat(t, "0", 5000)
 		s.foreign = 5000
-		if wantAnswer(t, p, r, "small", false); *limit >= 5000 || s.overflows != 1+maxRepeatsAlone {
+		wantAnswer(t, p, r, "small", false)
+		if *limit >= 5000 || s.overflows != 1+maxRepeatsAlone {
 			t.Errorf("answered from %d tokens after %d overflows", *limit, s.overflows)
 		}
 		s.foreign = 8192

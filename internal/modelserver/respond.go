@@ -273,7 +273,8 @@ func (p *Pool) refusesProbeToo(ctx context.Context, s *server, e *RefusedError) 
 	}
 	same, refused := errors.AsType[*RefusedError](p.probe(ctx, s))
 	all := refused && *same == *e
-	if s.refusesAll.Store(all); !all {
+	s.refusesAll.Store(all)
+	if !all {
 		s.disproved.Store(new(time.Now())) // a client with bad requests must not cause a probe for each
 	}
 	return all

@@ -97,14 +97,16 @@ func TestOutageNamesTheFieldAndTheWait(t *testing.T) {
 	t.Parallel()
 	var limited atomic.Bool
 	cloud := serve(t, "large", func(w http.ResponseWriter, r *http.Request) {
-		if w.Header().Set("Retry-After", "9"); limited.Swap(true) {
+		w.Header().Set("Retry-After", "9")
+		if limited.Swap(true) {
 			w.WriteHeader(http.StatusTooManyRequests)
 		}
 		works(w, r)
 	})
 	cloud.API = Responses
 	p, r := open(t, noProbes, cloud, forbidden(t)), request(t, `{"tools":[{"type":"apply_patch"}]}`)
-	if wantAnswer(t, p, r, "large", false); p.Status()[1].Unfit != 1 || p.Status()[1].UnfitField != "tools[0].type" {
+	wantAnswer(t, p, r, "large", false)
+	if p.Status()[1].Unfit != 1 || p.Status()[1].UnfitField != "tools[0].type" {
 		t.Errorf("while the cloud is up: %+v", p.Status())
 	}
 	_, err := p.Respond(t.Context(), r, discard)
@@ -171,7 +173,8 @@ func TestBuffersCountAgainstTheCaller(t *testing.T) {
 	t.Parallel()
 	p, r, room := open(t, noProbes, serve(t, "m", says(200, strings.Repeat("x", 1<<20))), forbidden(t)), request(t, `{}`), 1<<20
 	r.Reserve = func(n int) error {
-		if room -= n; room < 0 {
+		room -= n
+		if room < 0 {
 			return io.ErrShortBuffer
 		}
 		return nil

@@ -83,7 +83,8 @@ func (c *Chooser) Probes(s Situation) []string {
 	if s.Now < c.probeAt || wanted == c.At && !failing {
 		return nil
 	}
-	if c.probeAt = s.Now + ProbeEvery; failing {
+	c.probeAt = s.Now + ProbeEvery
+	if failing {
 		return s.Map.Others(c.At)
 	}
 	usual, _ := s.Map.Usual(c.Issuer, s.Spaces)

@@ -249,7 +249,8 @@ func TestSilence(t *testing.T) {
 	if !o.Overdue(&list[0]) {
 		t.Error("want a version refused of which nothing is said")
 	}
-	if o.Judge("v", true, ""); o.Overdue(&list[0]) {
+	o.Judge("v", true, "")
+	if o.Overdue(&list[0]) {
 		t.Error("want a good version kept")
 	}
 }

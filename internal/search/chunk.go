@@ -99,7 +99,8 @@ func (c *chunk) encode(records map[uint64][]byte) {
 		if e.length == 0 && (e.omitted == 0 || e.omitted == omitHistory && away) {
 			continue
 		}
-		if away = away || e.omitted == omitHistory; size > 0 && size+uint64(e.length) > chunkBytes {
+		away = away || e.omitted == omitHistory
+		if size > 0 && size+uint64(e.length) > chunkBytes {
 			one.last = e.slot - 1
 			records[one.first] = one.record()
 			one, size = chunk{first: e.slot}, 0
@@ -128,7 +129,8 @@ func (c *chunk) record() []byte {
 		for _, n := range [...]uint64{e.slot - before.slot, protowire.EncodeZigZag(e.at - before.at), uint64(e.omitted), uint64(e.length), role} {
 			b = binary.AppendUvarint(b, n)
 		}
-		if before = e; !known {
+		before = e
+		if !known {
 			b = protowire.AppendBytes(b, e.role)
 		}
 	}
@@ -144,7 +146,8 @@ func (c *chunk) decode(first, slots uint64, b []byte) error {
 		p := part{first: parts.number(), bytes: parts.number()}
 		c.before, d.failed = append(c.before, p), parts.failed || p.first == markSlot || p.first >= first
 	}
-	switch c.earlier = string(layout) != Layout; {
+	c.earlier = string(layout) != Layout
+	switch {
 	case !c.earlier:
 		c.decodeEntries(&d)
 	case isEarlierLayout(string(layout)):

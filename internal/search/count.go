@@ -100,7 +100,8 @@ func (w *wordReader) countAcross(text []int32, first int, rest []byte) (n int32)
 				break
 			}
 			var follows bool
-			if wanted, follows = bytes.CutPrefix(wanted, word); !follows {
+			wanted, follows = bytes.CutPrefix(wanted, word)
+			if !follows {
 				break
 			}
 		}

@@ -84,7 +84,8 @@ func (r *running) confirm(c *candidate) (*Hit, error) {
 	text, omitted, err := r.textOf(c.session, m)
 	r.omitted |= omitted
 	hit := &Hit{Message: m.ID, Role: m.Role, At: m.At, Score: math.Round(r.score(c)*1e4) / 1e4}
-	if hit.Snippet, hit.Ranges = snippet(text, r.terms, r.weights()); hit.Ranges == nil || err != nil {
+	hit.Snippet, hit.Ranges = snippet(text, r.terms, r.weights())
+	if hit.Ranges == nil || err != nil {
 		return nil, err
 	}
 	hit.Session, err = session.ShownName(r, r.Source.Space, c.session)

@@ -99,7 +99,8 @@ func (s *Source) extend(t *listing.Transcript) (chunks []*chunk, replaced []uint
 		if err != nil {
 			return nil, nil, err
 		}
-		if added.entries, added.last = append(added.entries, e), e.slot; changed == 0 || changed > last.last {
+		added.entries, added.last = append(added.entries, e), e.slot
+		if changed == 0 || changed > last.last {
 			continue
 		}
 		if e, _, err = s.entryAt(t, changed); err != nil {

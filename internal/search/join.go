@@ -27,7 +27,8 @@ type part struct{ first, bytes uint64 }
 func partsToKeep(parts []part, added uint64) int {
 	all, group, groupStart := added, added, 0
 	for i, p := range parts {
-		if all, group = all+p.bytes, group+p.bytes; p.bytes >= groupBytes {
+		all, group = all+p.bytes, group+p.bytes
+		if p.bytes >= groupBytes {
 			group, groupStart = added, i+1
 		}
 	}
@@ -60,7 +61,8 @@ func (s *Source) join(t *listing.Transcript, last, added *chunk) (replaced []uin
 	if !s.rests(t) {
 		keep = partsToKeep(parts, added.size())
 	}
-	if added.before = parts[:keep]; keep == len(parts) {
+	added.before = parts[:keep]
+	if keep == len(parts) {
 		return nil, nil
 	}
 	var entries []entry

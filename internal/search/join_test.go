@@ -68,7 +68,8 @@ func (m *metered) Get(key []byte) ([]byte, error) {
 func (m *metered) Scan(prefix, from []byte, reverse bool) iter.Seq2[session.Entry, error] {
 	return func(yield func(session.Entry, error) bool) {
 		for e, err := range m.Tx.Scan(prefix, from, reverse) {
-			if m.read += len(e.Value); !yield(e, err) {
+			m.read += len(e.Value)
+			if !yield(e, err) {
 				return
 			}
 		}
@@ -123,7 +124,8 @@ func TestSearchHasTheRecordsOfARestingSessionJoined(t *testing.T) {
 	if stale := s.search(q).Stale; stale != nil || len(s.records("s")) == 1 {
 		t.Fatalf("an active session has %d records; stale: %v", len(s.records("s")), stale)
 	}
-	if s.rest(); !slices.Equal(s.search(q).Stale, []Stale{{Session: "s"}}) {
+	s.rest()
+	if !slices.Equal(s.search(q).Stale, []Stale{{Session: "s"}}) {
 		t.Fatalf("stale: %v", s.search(q).Stale)
 	}
 	s.indexMetered("s", &metered{})
@@ -138,7 +140,8 @@ func TestJoinMeetsADamagedRecord(t *testing.T) {
 	s.talk("s", "-")
 	for turn := range 8 {
 		s.do("s", say(strings.Repeat("tea ", 300)))
-		if s.index(Stale{Session: "s"}); turn == 2 {
+		s.index(Stale{Session: "s"})
+		if turn == 2 {
 			s.mem.Rot(session.SearchKey(space, "s", 1), rand.New(rand.NewPCG(1, 1)))
 		}
 	}

@@ -119,7 +119,8 @@ func (q *Query) terms() (terms [][]byte) {
 	var typed [][]byte
 	for _, w := range q.split() {
 		folded := bytes.TrimSpace(Fold(w.text))
-		switch typed = append(typed, folded); {
+		typed = append(typed, folded)
+		switch {
 		case w.phrase:
 			terms = append(terms, folded)
 		case q.Match == MatchAny:

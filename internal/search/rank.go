@@ -76,7 +76,8 @@ const keptCandidates = 2048
 
 // add appends candidates to a list, and drops the worst of a long list.
 func (r *ranking) add(list []candidate, order string, more ...candidate) []candidate {
-	if list = append(list, more...); len(list) > 2*keptCandidates {
+	list = append(list, more...)
+	if len(list) > 2*keptCandidates {
 		return r.best(list, order, keptCandidates)
 	}
 	return list

@@ -86,7 +86,8 @@ func (r *running) walk(after cursor) error {
 		if err != nil {
 			return err
 		}
-		if named = []string{id}; after.Session != id {
+		named = []string{id}
+		if after.Session != id {
 			after.Slot = 0
 		}
 	}
@@ -106,7 +107,8 @@ func (r *running) walk(after cursor) error {
 		return nil
 	}
 	list, stored := r.filter, r.Reader
-	if list.After = after.List; r.Stored != nil {
+	list.After = after.List
+	if r.Stored != nil {
 		stored = r.Stored
 	}
 	err := listing.Transcripts(stored, r.Source.Space, list, r.visit)
@@ -118,7 +120,8 @@ func (r *running) walk(after cursor) error {
 
 // visit takes the next session of the list.
 func (r *running) visit(t *listing.Transcript) (more bool, err error) {
-	if r.work += sessionWork; t == nil || !r.readable(t.Session()) || slices.Contains(r.Ahead, t.Session()) {
+	r.work += sessionWork
+	if t == nil || !r.readable(t.Session()) || slices.Contains(r.Ahead, t.Session()) {
 		return r.work < Budget || r.goesOn(), nil // a full page ends only where there is more for this client
 	}
 	if !r.goesOn() {
@@ -156,7 +159,8 @@ func (r *running) search(t *listing.Transcript, after cursor, next func() string
 	found, err := r.candidates(t, after)
 	var cut candidate
 	if room := r.q.Limit - len(r.found); r.q.Order != ByRelevance {
-		if found = r.best(found, ByRecent, room+1); len(found) > room {
+		found = r.best(found, ByRecent, room+1)
+		if len(found) > room {
 			found, cut, r.ended = found[:room], found[room-1], true
 		}
 	}
@@ -175,7 +179,8 @@ func (r *running) candidates(t *listing.Transcript, after cursor) (found []candi
 		if e.omitted != omitHistory && !r.q.admits(e) {
 			return
 		}
-		if r.omitted |= e.omitted; e.length == 0 {
+		r.omitted |= e.omitted
+		if e.length == 0 {
 			return
 		}
 		r.work += int64(e.length) * int64(len(r.terms)/4)

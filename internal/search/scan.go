@@ -95,7 +95,8 @@ func (s *scan) directly(above uint64) error {
 		if err != nil {
 			return err
 		}
-		if s.visit(&e); changed != 0 {
+		s.visit(&e)
+		if changed != 0 {
 			if s.changed == nil {
 				s.changed = map[uint64]bool{}
 			}
@@ -123,7 +124,8 @@ func (s *scan) chunk(c *chunk) error {
 			if err != nil {
 				return err
 			}
-			if e = &now; lacked && now.omitted&omitFile == 0 {
+			e = &now
+			if lacked && now.omitted&omitFile == 0 {
 				s.stale, s.anew = true, true
 			}
 		}

@@ -46,7 +46,8 @@ func newSite(t rapid.TB) *site {
 }
 
 func (s *site) must(err error) {
-	if s.Helper(); err != nil {
+	s.Helper()
+	if err != nil {
 		s.Fatal(err)
 	}
 }
@@ -113,7 +114,8 @@ func (c counting) Get(key []byte) ([]byte, error) {
 func (c counting) Scan(prefix, from []byte, reverse bool) iter.Seq2[session.Entry, error] {
 	return func(yield func(session.Entry, error) bool) {
 		for e, err := range c.Reader.Scan(prefix, from, reverse) {
-			if *c.reads++; !yield(e, err) {
+			*c.reads++
+			if !yield(e, err) {
 				return
 			}
 		}
@@ -239,12 +241,14 @@ func TestRecordsChangeNoAnswer(t *testing.T) {
 					for _, hit := range a.Hits {
 						got = append(got, hit.Session+hit.Message)
 					}
-					if q.After = a.Next; !a.Complete || a.Next != "" && len(a.Hits) != q.Limit {
+					q.After = a.Next
+					if !a.Complete || a.Next != "" && len(a.Hits) != q.Limit {
 						t.Fatalf("%d hits before the end, omitted %v", len(a.Hits), a.Omitted)
 					}
 				}
 				want := slices.DeleteFunc(slices.Clone(ids), func(id string) bool { return !strings.Contains(texts[id], q.Query) })
-				if slices.Sort(got); !slices.Equal(got, slices.Sorted(slices.Values(want))) {
+				slices.Sort(got)
+				if !slices.Equal(got, slices.Sorted(slices.Values(want))) {
 					t.Fatalf("found %v, want %v", got, want)
 				}
 			},
@@ -270,11 +274,13 @@ func TestErasureDuringAnUpdateLeavesNoRecord(t *testing.T) {
 		s := newSite(t)
 		s.talk("s", "secret")
 		u := s.prepare(Stale{Session: "s"})
-		if s.do("s", session.EraseSession{}); purges {
+		s.do("s", session.EraseSession{})
+		if purges {
 			s.must(s.mem.Update(func(tx session.Tx) error { _, err := merge.Purge(tx, space, "s", 100); return err }))
 		}
 		s.must(s.mem.Update(u.Commit))
-		if s.index(Stale{Session: "s"}); s.hasRecords("s") || len(s.search(Query{Query: "secret"}).Hits) > 0 {
+		s.index(Stale{Session: "s"})
+		if s.hasRecords("s") || len(s.search(Query{Query: "secret"}).Hits) > 0 {
 			t.Errorf("purged %t: the erased text is there", purges)
 		}
 	}
@@ -300,7 +306,8 @@ func TestOmissions(t *testing.T) {
 	}
 	for range 2 { // without records, and with them
 		a := s.search(q)
-		if s.index(a.Stale...); a.Complete || fmt.Sprint(a.Omitted, snippets(a)) != "[history_away] [a kettle]" {
+		s.index(a.Stale...)
+		if a.Complete || fmt.Sprint(a.Omitted, snippets(a)) != "[history_away] [a kettle]" {
 			t.Errorf("with history at the core: %+v", a)
 		}
 	}
@@ -322,11 +329,13 @@ func TestOtherSessionsChangeNeitherAnswerNorCost(t *testing.T) {
 	if got := s.search(own); len(got.Hits) != 2 || !reflect.DeepEqual(got.Hits, want.Hits) || got.Next != "" {
 		t.Errorf("beside others: %+v, alone: %+v", got, want)
 	}
-	if s.search(labelled); s.reads != reads {
+	s.search(labelled)
+	if s.reads != reads {
 		t.Errorf("a label takes %d reads beside others, and %d alone", s.reads, reads)
 	}
 	own.After = s.search(Query{Query: "kettle", Limit: 1, Session: "ann"}).Next
-	if own.Readable = func(string) bool { return false }; len(s.search(own).Hits) > 0 {
+	own.Readable = func(string) bool { return false }
+	if len(s.search(own).Hits) > 0 {
 		t.Error("the cursor of another client opens its session")
 	}
 }
@@ -360,7 +369,8 @@ func TestQueries(t *testing.T) {
 	}
 	q := Query{Query: "lid", Limit: 1}
 	q.After = s.search(q).Next
-	if s.do("ann", say("now in front")); fmt.Sprint(snippets(s.search(q))) != "[the lid too]" {
+	s.do("ann", say("now in front"))
+	if fmt.Sprint(snippets(s.search(q))) != "[the lid too]" {
 		t.Error("a session that was written to between two pages is missed")
 	}
 }
@@ -375,7 +385,8 @@ func TestRedactionHidesTheResultInTheLedger(t *testing.T) {
 		s.do("s", session.Append{Messages: []session.Draft{{ID: "result", Role: "tool", ToolCallID: "c", Content: quoted("paid")}}})
 		before := s.search(q)
 		s.index(before.Stale...)
-		if s.do("s", session.RedactMessage{ID: id}); len(before.Hits) != 1 || len(s.search(q).Hits) != 0 {
+		s.do("s", session.RedactMessage{ID: id})
+		if len(before.Hits) != 1 || len(s.search(q).Hits) != 0 {
 			t.Errorf("%d hits before the redaction of the %s, and then %v", len(before.Hits), id, snippets(s.search(q)))
 		}
 	}
@@ -438,7 +449,8 @@ func TestRecordsOfEarlierLayoutsAreUsedAndMadeAgain(t *testing.T) {
 			t.Errorf("layout %s: got %+v after %d reads", earlier, a, s.reads)
 		}
 		s.index(a.Stale...)
-		if a = s.search(q); len(a.Hits) != 1 || a.Stale != nil {
+		a = s.search(q)
+		if len(a.Hits) != 1 || a.Stale != nil {
 			t.Errorf("layout %s, made again: got %+v", earlier, a)
 		}
 	}

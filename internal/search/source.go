@@ -98,7 +98,8 @@ func (s *Source) expanded(id string, m session.Message) (_ *session.Message, omi
 		if err = large.ErrMissing; s.Value != nil {
 			value, err = s.Value(id, ref)
 		}
-		if room -= len(value); errors.Is(err, large.ErrMissing) {
+		room -= len(value)
+		if errors.Is(err, large.ErrMissing) {
 			omitted |= omitFile
 			return nil, nil
 		}

@@ -80,7 +80,8 @@ func packTexts(entries []entry) packedTexts {
 				w = &word{text: text, number: -1}
 				known[string(text)] = w
 			}
-			if w.count++; w.count == 2 {
+			w.count++
+			if w.count == 2 {
 				list = append(list, w)
 			}
 			said = append(said, w)
@@ -146,7 +147,8 @@ func (w *wordReader) readWords(p packedTexts) (err error) {
 		rest, left = rest[size:], left-length
 		starts = append(starts, int32(len(w.letters))-int32(left))
 	}
-	if w.starts = starts; left > 0 || p.numbered >= uint64(len(starts)) {
+	w.starts = starts
+	if left > 0 || p.numbered >= uint64(len(starts)) {
 		return errStaleRecords
 	}
 	if w.block, err = w.blocks.read(w.block, p.codes); err != nil {

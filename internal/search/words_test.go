@@ -52,7 +52,8 @@ func checkRecord(t *testing.T, words *wordReader, want *chunk, terms [][]byte) {
 		t.Fatalf("%d of %d entries, %v", len(got.entries), len(want.entries), err)
 	}
 	for i, e := range want.entries {
-		if e.counts = countTerms(e.text, terms); !reflect.DeepEqual(got.entries[i], e) {
+		e.counts = countTerms(e.text, terms)
+		if !reflect.DeepEqual(got.entries[i], e) {
 			t.Fatalf("terms %q: got %.200q with %v, want %.200q with %v", terms, got.entries[i].text, got.entries[i].counts, e.text, e.counts)
 		}
 	}
@@ -166,7 +167,8 @@ func TestPackedRecordsChangeNoPage(t *testing.T) {
 			}
 			for more := q.Check() == nil; more; more = q.After != "" {
 				got, want := s.search(q), plain.search(q)
-				if q.After = got.Next; !reflect.DeepEqual(got.Hits, want.Hits) || got.Next != want.Next || !slices.Equal(got.Omitted, want.Omitted) || got.Stale != nil {
+				q.After = got.Next
+				if !reflect.DeepEqual(got.Hits, want.Hits) || got.Next != want.Next || !slices.Equal(got.Omitted, want.Omitted) || got.Stale != nil {
 					t.Fatalf("seed %d, %+v: got %+v, want %+v", seed, q, got, want)
 				}
 			}

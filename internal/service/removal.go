@@ -31,7 +31,8 @@ func RemovalOf(who *token.Claims, cmd *session.Command) (r Removal, ok bool) {
 	case session.PatchLabels:
 		r.Effect, ok = "labels", relies && !assistantsLabels(do)
 	case session.ClearSession:
-		if r.Effect, ok = "clear", true; cmd.Rewrite != nil && cmd.Rewrite.Compacts {
+		r.Effect, ok = "clear", true
+		if cmd.Rewrite != nil && cmd.Rewrite.Compacts {
 			r.Effect = "compact"
 		}
 	case session.ClearLate:

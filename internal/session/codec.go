@@ -79,7 +79,8 @@ func (op *Op) fields(c *wire.Codec) {
 	wire.Uint(c, fieldKeyIndex, &op.KeyIndex, math.MaxUint32)
 	c.Hash(fieldRequest, op.Request[:])
 	clock := op.Clock.Wall<<16 | uint64(op.Clock.Logical)
-	if wire.Uint(c, fieldClock, &clock, math.MaxUint64); !c.Writing() {
+	wire.Uint(c, fieldClock, &clock, math.MaxUint64)
+	if !c.Writing() {
 		op.Clock = clocksync.Stamp{Wall: clock >> 16, Logical: uint16(clock)}
 	}
 	c.Bool(fieldImported, &op.Imported)
@@ -168,7 +169,8 @@ func DecodeStoredOp(b []byte) (Op, error) {
 			if raw, ok := c.Take(kind); ok {
 				var err error
 				op.Body, err = decodeBody(kind, raw)
-				if c.Fail(err); kind == fieldErased {
+				c.Fail(err)
+				if kind == fieldErased {
 					erased = raw
 				}
 			}

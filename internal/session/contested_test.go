@@ -52,7 +52,8 @@ func checkConflicts(t rapid.TB, r *enginetest.Replica) {
 	}
 	byName := enginetest.AllListed(t, r.Tx, listing.ListQuery{Contested: true, ByName: true, Limit: 1})
 	byActivity := enginetest.AllListed(t, r.Tx, listing.ListQuery{Contested: true, Limit: 1})
-	if slices.Sort(byActivity); !slices.Equal(byName, byActivity) {
+	slices.Sort(byActivity)
+	if !slices.Equal(byName, byActivity) {
 		t.Fatalf("%s lists %v by name, and %v by activity", r.Origin, byName, byActivity)
 	}
 	anew := copyOfStore(r.Tx)

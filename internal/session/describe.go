@@ -52,7 +52,8 @@ func (x Redact) describe(_ *Op, c *Change) {
 }
 
 func (x Remove) describe(op *Op, c *Change) {
-	if c.Type, c.Removed, c.Order = "clear", x.Messages, x.Order; len(x.Order) > 0 {
+	c.Type, c.Removed, c.Order = "clear", x.Messages, x.Order
+	if len(x.Order) > 0 {
 		c.Type = "order"
 	}
 	if x.Scope == OnlyMessages {
@@ -112,7 +113,8 @@ func (Erase) describe(_ *Op, c *Change)   { c.Type = "erase" }
 func (Unknown) describe(_ *Op, c *Change) { c.Type = "unknown" }
 
 func (x Erased) describe(_ *Op, c *Change) {
-	if c.Type = "erased"; x.Replaced {
+	c.Type = "erased"
+	if x.Replaced {
 		c.Type, c.Actor = ChangeReplaced, ""
 	}
 }

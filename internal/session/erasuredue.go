@@ -94,7 +94,8 @@ func SessionsToCheck(r Reader, space string, label Digest, after string, limit i
 		if err != nil {
 			return nil, fmt.Errorf("scan labels: %w", err)
 		}
-		if ids = append(ids, string(e.Key[len(prefix):])); len(ids) == limit {
+		ids = append(ids, string(e.Key[len(prefix):]))
+		if len(ids) == limit {
 			break
 		}
 	}
@@ -105,7 +106,8 @@ func SessionsToCheck(r Reader, space string, label Digest, after string, limit i
 		}
 	}
 	slices.Sort(ids)
-	if ids = slices.Compact(ids); limit > 0 {
+	ids = slices.Compact(ids)
+	if limit > 0 {
 		ids = ids[:min(len(ids), limit)]
 	}
 	return ids, err

@@ -259,7 +259,8 @@ func DecodeHead(key, b []byte) (*Head, error) {
 		copy(m.wide.id[:], p.Take(uint64(len(m.wide.id))))
 		m.wide.recent, m.wide.followed = m.Vector, p.Vector()
 	}
-	if m.BesideKeys = flags&headBesideKeys != 0; flags&headLasting != 0 {
+	m.BesideKeys = flags&headBesideKeys != 0
+	if flags&headLasting != 0 {
 		m.Lasting = p.Uint()
 	}
 	if flags&headListing != 0 {

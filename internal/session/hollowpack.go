@@ -136,7 +136,8 @@ func changePack(tx Tx, space string, dot vclock.Dot, change func([]packedOp) []p
 		return err
 	}
 	had := len(ops)
-	if ops = change(ops); len(ops) == 0 {
+	ops = change(ops)
+	if len(ops) == 0 {
 		if had == 0 {
 			return nil
 		}
@@ -226,7 +227,8 @@ func Records(r Reader, space string, origin vclock.Origin, from vclock.Seq) iter
 			if !yield(rec, err) || err != nil {
 				return
 			}
-			if w.next++; rec.InGap() {
+			w.next++
+			if rec.InGap() {
 				w.next = rec.Fold.Last + 1
 			}
 		}
@@ -374,7 +376,8 @@ func LosePack(tx Tx, key []byte, head vclock.Seq) error {
 		}
 		if !kept {
 			gap, err := GapAt(tx, space, vclock.Dot{Origin: origin, Seq: seq})
-			if kept = gap != nil; err != nil {
+			kept = gap != nil
+			if err != nil {
 				return err
 			}
 		}
@@ -406,7 +409,8 @@ func BlankedMessages(r Reader, space string, from []byte, limit int) (ops []Op, 
 		if bad, ok := errors.AsType[*CorruptError](err); ok && len(bad.Key) > 0 {
 			return ops, append(slices.Clone(bad.Key), 0), nil
 		}
-		if limit--; err != nil || limit < 0 {
+		limit--
+		if err != nil || limit < 0 {
 			return ops, slices.Clone(e.Key), err
 		}
 		packed, _ := decodePack(e.Key, e.Value, packNumber(e.Key))

@@ -24,7 +24,8 @@ func copied(r *enginetest.Replica, sessionID string, limit int) session.Copy {
 		part, err = transfer.CopyOf(r.Tx, enginetest.Space, sessionID, next, limit)
 		whole.Messages, next = append(whole.Messages, part.Messages...), part.Next
 	}
-	if whole.Next = ""; err != nil {
+	whole.Next = ""
+	if err != nil {
 		r.TB.Fatalf("CopyOf(%s) at %s: %v", sessionID, r.Origin, err)
 	}
 	return whole
@@ -65,7 +66,8 @@ func imports(tb testing.TB, c session.Copy, most int) []session.Import {
 func plain(r *enginetest.Replica, sessionID string) string {
 	r.TB.Helper()
 	doc := r.View(sessionID)
-	if doc.Version = ""; doc.Owner != nil {
+	doc.Version = ""
+	if doc.Owner != nil {
 		doc.Owner.Node = ""
 	}
 	for i := range doc.Conflicts {

@@ -170,7 +170,8 @@ func OwnerOfKey[K string | []byte](key K) (owner, within K, kind byte) {
 	case "s/":
 		for at, zeros := 2, 0; at < len(key)-1; at++ {
 			if key[at] == 0 {
-				if zeros++; zeros == 2 {
+				zeros++
+				if zeros == 2 {
 					return key[2:at], key[:at+2], key[at+1]
 				}
 			}

@@ -79,7 +79,8 @@ func widenDeps(ops []*Op) {
 	seen := map[vclock.Origin]vclock.Vector{}
 	for _, op := range ops {
 		wide := seen[op.Dot.Origin].Merge(op.Deps)
-		if seen[op.Dot.Origin] = wide.With(op.Dot); !op.Imported {
+		seen[op.Dot.Origin] = wide.With(op.Dot)
+		if !op.Imported {
 			op.Deps = wide
 		}
 	}

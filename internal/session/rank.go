@@ -55,7 +55,8 @@ func (m *Head) DateConflicts(r Reader, space string, conflicts []Conflict) error
 			if at.IsZero() {
 				continue
 			}
-			if v.At = at.Time(); j >= 0 && v.Reason != ReasonBelow {
+			v.At = at.Time()
+			if j >= 0 && v.Reason != ReasonBelow {
 				v.Reason = conflict.ReasonUntrusted
 			}
 		}

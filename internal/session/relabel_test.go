@@ -149,7 +149,8 @@ func TestLateLabelsLeaveNewerOnesAlone(t *testing.T) {
 		b.Do("s", session.PatchLabels{Set: map[string]string{"user": "ann", "shop": "1"}})
 		b.Do("s", session.PatchLabels{Remove: []string{"user"}})
 		a.Do("s", session.ClearSession{})
-		if a.Do(session.SessionOf("s", 1), session.PatchLabels{Set: enginetest.User("bob")}); last == 2 {
+		a.Do(session.SessionOf("s", 1), session.PatchLabels{Set: enginetest.User("bob")})
+		if last == 2 {
 			a.Do(session.SessionOf("s", 1), session.ClearSession{})
 		}
 		enginetest.SyncAll(a, b)

@@ -57,10 +57,12 @@ func ScrubsFrom(r Reader, prefix, from []byte, limit int) (notes []Scrub, _ erro
 		}
 		n := Scrub{Space: string(parts[0]), Session: string(parts[1]), Cause: binary.BigEndian.Uint64(e.Key[len(e.Key)-8:])}
 		p := Unpacker{Rest: e.Value}
-		if n.From, n.To, n.Before = p.Uint(), p.Uint(), p.Vector(); p.Err != nil { // the note is empty after a repair
+		n.From, n.To, n.Before = p.Uint(), p.Uint(), p.Vector()
+		if p.Err != nil { // the note is empty after a repair
 			n.From, n.To = 1, n.Cause
 		}
-		if notes = append(notes, n); len(notes) == limit {
+		notes = append(notes, n)
+		if len(notes) == limit {
 			break
 		}
 	}

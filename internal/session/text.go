@@ -78,7 +78,8 @@ func (x *TextEdit) validate() error {
 		if e.Del == 0 && e.Ins == "" {
 			return errors.New("edit without effect")
 		}
-		if bytes += len(e.Ins); bytes > MaxTextInsert {
+		bytes += len(e.Ins)
+		if bytes > MaxTextInsert {
 			return errors.New("edits insert too much")
 		}
 		if !utf8.ValidString(e.Ins) {
@@ -106,7 +107,8 @@ func (do *EditText) check() error {
 		if e.Del > MaxTextDelete {
 			return &LimitError{Err: ErrTooBig, What: fmt.Sprintf("edits[%d].del", i), Got: e.Del, Max: MaxTextDelete}
 		}
-		if bytes += len(e.Ins); bytes > MaxTextInsert {
+		bytes += len(e.Ins)
+		if bytes > MaxTextInsert {
 			return &LimitError{Err: ErrTooBig, What: "inserted text", Got: bytes, Max: MaxTextInsert}
 		}
 		if !utf8.ValidString(e.Ins) {

@@ -41,7 +41,8 @@ func (h *toolHistory) draft(r *enginetest.Replica) session.Draft {
 	d := session.Draft{Role: "user", Content: []byte(h.pick("content", contentForms))}
 	switch rapid.IntRange(0, 5).Draw(h.T, "draft") {
 	case 0:
-		if d.Role = h.pick("said by", []string{"user", "system", "developer"}); d.Role != "user" {
+		d.Role = h.pick("said by", []string{"user", "system", "developer"})
+		if d.Role != "user" {
 			d.Content = []byte(`"be brief"`)
 			return d
 		}
@@ -60,7 +61,8 @@ func (h *toolHistory) draft(r *enginetest.Replica) session.Draft {
 	if rapid.IntRange(0, 4).Draw(h.T, "named") == 0 {
 		d.ID = h.pick("message", []string{"x", "y", "z", "rs_1"})
 	}
-	if d.More = []byte(h.pick("more", moreForms)); len(d.More) > 0 && rapid.Bool().Draw(h.T, "bare") {
+	d.More = []byte(h.pick("more", moreForms))
+	if len(d.More) > 0 && rapid.Bool().Draw(h.T, "bare") {
 		d.Content, d.ToolCalls = nil, nil
 	}
 	if rapid.IntRange(0, 4).Draw(h.T, "branch") == 0 {
@@ -83,7 +85,8 @@ func (h *toolHistory) wild(r *enginetest.Replica) {
 	put := session.Put{Role: h.pick("role", []string{session.RoleTool, session.RoleTool, session.RoleAssistant}), Content: []byte(`"wild"`),
 		Parent: h.AnyMessage(r, "s")}
 	put.ID = h.pick("id", []string{"", "x", "y", "z"})
-	if put.CallOf = h.AnyMessage(r, "s"); rapid.Bool().Draw(h.T, "named") {
+	put.CallOf = h.AnyMessage(r, "s")
+	if rapid.Bool().Draw(h.T, "named") {
 		put.CallOf = h.pick("of", []string{"x", "y", "z"})
 	}
 	if put.CallOf != "" {
@@ -182,7 +185,8 @@ func (h *toolHistory) tails() {
 			h.T.Fatalf("tail: %v, %v", err, enginetest.Strict(page))
 		}
 		all = append(spoken(page), all...)
-		if q.Before = next; next == "" {
+		q.Before = next
+		if next == "" {
 			break
 		}
 	}

@@ -88,11 +88,13 @@ func TestCompactionRemovesDeletedBytes(t *testing.T) {
 		c := openCompacted(t, dir, "", map[string]string{})
 		noError(t, c.Compact(t.Context(), ofOwners{}, noRest))
 		c.confide()
-		if c.fill(2); state != "recent" {
+		c.fill(2)
+		if state != "recent" {
 			c.stop()
 			c = openCompacted(t, dir, "", c.want)
 		}
-		if c.erase(); state == "already merged away" { // and a power cut has taken Badger's count of dead values
+		c.erase()
+		if state == "already merged away" { // and a power cut has taken Badger's count of dead values
 			c.stop()
 			noError(t, os.Remove(filepath.Join(dir, "db", "DISCARD")))
 			c = openCompacted(t, dir, "", c.want)
@@ -296,7 +298,8 @@ func TestCrashAfterACompactionBesideAnOpenScan(t *testing.T) {
 		}
 		return nil
 	}))
-	if close(copied); <-done == nil {
+	close(copied)
+	if <-done == nil {
 		t.Error("the compaction counts as finished")
 	}
 	noError(t, c.Compact(t.Context(), ofOwners{"ann"}, noRest))

@@ -75,7 +75,8 @@ func (c *compacted) set(values map[string]string) {
 	c.t.Helper()
 	noError(c.t, c.Update(c.t.Context(), store.Bulk, func(tx session.Tx) (err error) {
 		for key, value := range values {
-			if c.want[key] = value; value != "" {
+			c.want[key] = value
+			if value != "" {
 				err = errors.Join(err, tx.Put([]byte(key), []byte(value)))
 			} else {
 				delete(c.want, key)
@@ -173,7 +174,8 @@ func TestRewriteKeepsWritesAndViews(t *testing.T) {
 		}
 		return err
 	}))
-	if noError(t, <-done); steps < 3 {
+	noError(t, <-done)
+	if steps < 3 {
 		t.Errorf("%d steps, want writes between several", steps)
 	}
 	c.compare()

@@ -86,7 +86,8 @@ func (c *client) pump(limit int) (bool, error) {
 		}
 		c.seen[d.Event.dot] = true
 		want := c.token.With(d.Event.dot)
-		if c.token = d.Version; c.token.Compare(want) != vclock.Equal {
+		c.token = d.Version
+		if c.token.Compare(want) != vclock.Equal {
 			return false, fmt.Errorf("token behind %v is %v, want %v", d.Event.dot, c.token, want)
 		}
 	}
@@ -263,11 +264,13 @@ func TestSharedVersions(t *testing.T) {
 	n.add(op{dot: vclock.Dot{Origin: "b", Seq: 7}})
 	items, _ := n.behind(n.topic.Cursor(), 9)
 	n.topic.Grow(items)
-	if got = n.topic.Take(more); len(got) != 0 {
+	got = n.topic.Take(more)
+	if len(got) != 0 {
 		t.Errorf("an op that the token covers came again: %+v", got)
 	}
 	n.topic.Grow(grown(n, 1))
-	if got = n.topic.Take(more); len(got) != 1 || !got[0].Shared {
+	got = n.topic.Take(more)
+	if len(got) != 1 || !got[0].Shared {
 		t.Errorf("when the node has caught up with the reader it got %+v, want a shared version", got)
 	}
 }

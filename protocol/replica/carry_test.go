@@ -80,7 +80,8 @@ func (p *peer) writeDrawn(t *rapid.T) {
 		}
 		for _, op := range w.Ops {
 			if put, ok := op.Body.(session.Put); ok {
-				if messages = append(messages, session.MessageID(&op)); len(put.ToolCalls) > 0 {
+				messages = append(messages, session.MessageID(&op))
+				if len(put.ToolCalls) > 0 {
 					calls = append(calls, name)
 				}
 			} else if _, ok := op.Body.(session.Claim); ok {

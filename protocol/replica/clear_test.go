@@ -184,7 +184,8 @@ func TestLateDeadline(t *testing.T) {
 		a, b := newOldPeer(t, "a~1"), newOldPeer(t, "b~1")
 		now := a.must("s", session.OpenSession{}, "").Ops[0].Made().Time()
 		b.pull(a, 100)
-		if a.must("s", session.ClearSession{}, ""); c.next != nil {
+		a.must("s", session.ClearSession{}, "")
+		if c.next != nil {
 			a.must(a.newest("s"), c.next, "")
 		}
 		b.must("s", say("meanwhile"), "")

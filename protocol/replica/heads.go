@@ -76,7 +76,8 @@ func (k *HeadCache) Heads(r session.Reader, space string) (heads []protocol.Orig
 
 // keep remembers the heads of a space in place of those before, which may be nil.
 func (k *HeadCache) keep(space string, c, before *cachedHeads) {
-	if k.heads += len(c.heads); before != nil {
+	k.heads += len(c.heads)
+	if before != nil {
 		c.moved, k.heads = before.moved, k.heads-len(before.heads)
 	}
 	if k.spaces == nil || k.heads > cachedMost {

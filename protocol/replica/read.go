@@ -430,7 +430,8 @@ func (c *cursor) scan(r session.Reader, f *protocol.Frame, until uint64, left *B
 		case endsFrame(&rec, until, left):
 			return nil
 		}
-		if c.take(f, rec, left); c.next > c.head.Seq {
+		c.take(f, rec, left)
+		if c.next > c.head.Seq {
 			return nil
 		}
 	}
@@ -485,7 +486,8 @@ func Around(r session.Reader, f protocol.Feed, seq vclock.Seq) (protocol.Stretch
 	fold := rec.Fold
 	s := protocol.Stretch{Before: protocol.Head{Seq: fold.First - 1}, Last: protocol.Head{Seq: fold.Last, Chain: fold.Chain}}
 	before, lower := chainBeforeFold(r, f, fold)
-	if s.Before.Chain = before; lower != nil {
+	s.Before.Chain = before
+	if lower != nil {
 		return protocol.Stretch{}, false, lower
 	}
 	if err == nil && fold.Chain == [32]byte{} {

@@ -149,14 +149,16 @@ func RemakeSpace(tx session.Tx, space string) error {
 	var s spaceState
 	var unreadable, ops uint64
 	note := func(arrival uint64, err error) {
-		if ops++; err != nil {
+		ops++
+		if err != nil {
 			unreadable++
 		}
 		s.arrivals = max(s.arrivals, arrival)
 	}
 	err := walk(tx, session.OpsPrefix(space), func(key, value []byte) {
 		rec, err := session.ParseRecord(key, value)
-		if note(rec.Arrival, err); rec.InGap() {
+		note(rec.Arrival, err)
+		if rec.InGap() {
 			ops += uint64(rec.Fold.Last - rec.Fold.First)
 		}
 	})

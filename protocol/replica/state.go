@@ -134,7 +134,8 @@ func Unpurged(r session.Reader, limit int, pick func(Gone) (bool, error)) ([]Gon
 				continue
 			}
 		}
-		if gone = append(gone, g); len(gone) >= limit {
+		gone = append(gone, g)
+		if len(gone) >= limit {
 			break
 		}
 	}

@@ -42,7 +42,8 @@ func TestVouchersFollowTheOps(t *testing.T) {
 				frame, err = replica.FrameAt(r, f, from, replica.Budget{Ops: 50, Bytes: 1 << 20})
 				check(err)
 				if frame, err = replica.WithVoucher(r, frame, from, signers); err == nil {
-					if check(frame.Verify()); !frame.Vouched() {
+					check(frame.Verify())
+					if !frame.Vouched() {
 						t.Fatalf("the frame from %d does not fit its voucher", from)
 					}
 					from = frame.To() + 1

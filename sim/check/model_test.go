@@ -63,7 +63,8 @@ func (r *replica) take(from *replica, most int) {
 		if have[op] {
 			continue
 		}
-		if most--; most < 0 {
+		most--
+		if most < 0 {
 			return
 		}
 		r.ops = append(r.ops, op)
@@ -166,7 +167,8 @@ func (r *replica) emit(c *Call, i int, wall uint64) *modelOp {
 	if last.compare(r.clock) < 0 {
 		last = r.clock
 	}
-	if op.at = (stamp{wall, 0}); op.at.compare(last) <= 0 {
+	op.at = (stamp{wall, 0})
+	if op.at.compare(last) <= 0 {
 		op.at = stamp{last.wall, last.logical + 1}
 	}
 	r.clock = op.at

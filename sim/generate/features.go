@@ -178,7 +178,8 @@ func (d *generator) revocations() {
 	}
 	if d.oneIn(2) {
 		away := plan.Fault{Kind: plan.Partition, At: f.At - min(f.At, d.upTo(10*time.Second)), For: d.between(time.Second, time.Minute)}
-		if away.Nodes = f.Nodes; d.oneIn(2) {
+		away.Nodes = f.Nodes
+		if d.oneIn(2) {
 			away.Nodes = []string{d.core()}
 		}
 		p.Faults = append(p.Faults, away)

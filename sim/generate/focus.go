@@ -116,7 +116,8 @@ var troubles = [...]string{
 // forks clones an edge or restores an old copy of it, often during a partition, and sends writes to that edge.
 func (d *generator) forks() {
 	l, twice := d.plan.Workload, d.edge()
-	if l.Nodes = []string{twice}; d.oneIn(2) {
+	l.Nodes = []string{twice}
+	if d.oneIn(2) {
 		l.Nodes = append(l.Nodes, d.edge())
 	}
 	l.Roam, l.Every = d.rng.Float64()*0.2, d.between(500*time.Millisecond, 2*time.Second)
@@ -171,7 +172,8 @@ func (d *generator) forkWithoutStreams(name string) {
 	p.Length = 20*time.Second + p.Length/8
 	for i := range p.Nodes {
 		n := &p.Nodes[i]
-		if n.Join = 0; n.Name == name {
+		n.Join = 0
+		if n.Name == name {
 			n.Offset, n.Spaces = 0, []string{"*"}
 		}
 	}
@@ -249,7 +251,8 @@ func (d *generator) leaders() {
 	d.addFaults(plan.Crash, 6, one)
 	d.addFaults(plan.Partition, 4, func(f *plan.Fault) {
 		one(f)
-		if f.Peers = nil; d.oneIn(2) {
+		f.Peers = nil
+		if d.oneIn(2) {
 			f.Peers = slices.DeleteFunc(slices.Clone(d.cores), func(c string) bool { return c == f.Nodes[0] })
 		}
 	})
@@ -263,7 +266,8 @@ func (d *generator) leaders() {
 func (d *generator) streamLosses() {
 	d.plan.Workload.Core = d.rng.Float64()
 	d.addFaults(plan.StreamLoss, 3, func(f *plan.Fault) {
-		if f.Nodes, f.Cut = d.cores, false; d.oneIn(3) {
+		f.Nodes, f.Cut = d.cores, false
+		if d.oneIn(3) {
 			f.Nodes, f.Cut = nil, d.oneIn(2) // not all copies: where all are cut, new numbers stand below all positions
 		}
 		f.Count = 1 + d.rng.IntN(8)

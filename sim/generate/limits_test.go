@@ -39,7 +39,8 @@ func TestDrawnPlansReachTheLimits(t *testing.T) {
 	}
 	for seed := uint64(1); seed <= 200 && slices.ContainsFunc(missing, shrunk); seed++ {
 		p := generate.Draw(seed, generate.Shape{Cores: 3, Edges: 5, Length: 30 * time.Second})
-		if p.SmallLimits = true; len(p.Expect.Without) == 0 && p.Length < time.Minute && len(p.Calls) < 500 {
+		p.SmallLimits = true
+		if len(p.Expect.Without) == 0 && p.Length < time.Minute && len(p.Calls) < 500 {
 			run(p, seed)
 		}
 	}

@@ -45,7 +45,8 @@ func drawRegions(seed uint64, shape Shape) *plan.Plan {
 	}
 	d.using("age").addEndedFeeds()
 	if seed > lastPlainRegionSeed {
-		if d.using("returns"); lost == "" && d.oneIn(2) {
+		d.using("returns")
+		if lost == "" && d.oneIn(2) {
 			d.removedReturns(names, cores)
 		}
 		d.departures()

@@ -23,7 +23,8 @@ func (d *generator) restarts() {
 		stop := stops[d.rng.IntN(len(stops))]
 		copied := stop.At + stop.For/2
 		f := plan.Fault{Kind: kind, At: copied + d.between(10*time.Millisecond, 40*time.Second), Nodes: edge, Silent: true, For: time.Second}
-		if f.Ago = f.At - copied; kind == plan.Clone {
+		f.Ago = f.At - copied
+		if kind == plan.Clone {
 			f.For = p.Length/4 + d.upTo(p.Length/4)
 		}
 		if f.At < p.Length {

@@ -21,7 +21,8 @@ func (d *generator) time() {
 	t.Poll = d.between(time.Second, plan.CorePoll)
 	for i := range count {
 		s := plan.TimeServer{Name: fmt.Sprintf("ntp-%d", i+1), Delay: d.between(time.Millisecond, 100*time.Millisecond)}
-		if s.Jitter = d.upTo(s.Delay); d.oneIn(4) {
+		s.Jitter = d.upTo(s.Delay)
+		if d.oneIn(4) {
 			s.Loss = d.rng.Float64() * 0.3
 		}
 		t.Servers = append(t.Servers, s)
@@ -50,7 +51,8 @@ func (d *generator) badTime(most int) {
 		s.Conduct = [...]plan.Conduct{plan.Lying, plan.Lying, plan.Lying, plan.Mute, plan.Denying, plan.Slowing}[d.rng.IntN(6)]
 		s.From, s.For = d.upTo(d.plan.Length/2), d.between(time.Second, d.plan.Length)
 		if s.Conduct == plan.Lying {
-			if s.Lie = lie; d.oneIn(2) {
+			s.Lie = lie
+			if d.oneIn(2) {
 				s.Lie = d.lie()
 			}
 		}
@@ -76,7 +78,8 @@ func (d *generator) doubtfulTime() {
 	wrong := 0
 	for i := range t.Servers {
 		s := &t.Servers[i]
-		if s.Delay = d.between(10*time.Millisecond, 150*time.Millisecond); d.oneIn(2) {
+		s.Delay = d.between(10*time.Millisecond, 150*time.Millisecond)
+		if d.oneIn(2) {
 			s.Jitter = s.Delay
 		}
 		if s.Conduct == plan.Lying {

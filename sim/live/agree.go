@@ -120,7 +120,8 @@ func (r *run) carriesUnder(placed *region.Map, n *plan.NodePlan, space string) b
 // ctx ended, empty if they did.
 func (r *run) agree(ctx context.Context) (reason string) {
 	for wait := firstLook; ; wait = min(2*wait, longestPause) {
-		if _, reason = r.digests(ctx); reason == "" || !pause(ctx, wait) {
+		_, reason = r.digests(ctx)
+		if reason == "" || !pause(ctx, wait) {
 			return reason
 		}
 	}

@@ -274,7 +274,8 @@ func opsOf(changes []session.Change) ([]check.Op, error) {
 		if err != nil {
 			return nil, err
 		}
-		if told[changes[i].Dot] = i; changes[i].Type == views.ChangeRepeat { // the checkers count the ops of each write
+		told[changes[i].Dot] = i
+		if changes[i].Type == views.ChangeRepeat { // the checkers count the ops of each write
 			at, ok := told[changes[i].Repeats]
 			if !ok {
 				return nil, fmt.Errorf("change %s repeats %s, which was not told", changes[i].Dot, changes[i].Repeats)
@@ -302,7 +303,8 @@ func (p *people) decide(ctx context.Context, in *intent, m *member) (ok bool) {
 	p.tell(func(c *clients.Clients) { look = c.Look(in.Want) })
 	var seen *check.Seen
 	if look != nil {
-		if seen = p.show(ctx, &intent{Want: look}, m); seen == nil || seen.Gone != "" {
+		seen = p.show(ctx, &intent{Want: look}, m)
+		if seen == nil || seen.Gone != "" {
 			return false
 		}
 		if in.Call.Kind == plan.CallText {

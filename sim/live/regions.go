@@ -154,7 +154,8 @@ func (r *run) startRegions(ctx context.Context) error {
 		}
 		patience, cancel := context.WithTimeout(ctx, r.opt.Patience)
 		placed := r.placeSpaces(patience, &x)
-		if cancel(); !placed {
+		cancel()
+		if !placed {
 			return fmt.Errorf("not within %v: %s", r.opt.Patience, r.unplaced())
 		}
 	}

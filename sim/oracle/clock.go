@@ -70,7 +70,8 @@ func (j *ClockJudge) Sampled(i int, s clocksync.Sample) (wrong bool) {
 	}
 	j.heard[i] = s.Elapsed
 	off := time.Duration(s.Time - clock.TrueTime(j.setup.Now())).Abs()
-	switch j.sound[i]++; {
+	j.sound[i]++
+	switch {
 	case doubted:
 		j.sound[i] = remembered // the keeper forgets what it heard
 	case off > s.Distance():
@@ -100,7 +101,8 @@ func (j *ClockJudge) tally() {
 		if j.denies[k] || k == j.setup.Core && !j.core {
 			continue
 		}
-		if able++; n < remembered {
+		able++
+		if n < remembered {
 			wrong++
 		}
 	}

@@ -231,7 +231,8 @@ func randomKind(mix map[CallKind]int, rng *rand.Rand) CallKind {
 	}
 	at := rng.IntN(max(total, 1))
 	for k := CallOpen; k <= CallText; k++ {
-		if at -= mix[k]; at < 0 {
+		at -= mix[k]
+		if at < 0 {
 			return k
 		}
 	}

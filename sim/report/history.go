@@ -87,7 +87,8 @@ func storiesOf(r *sim.Result, problems []problem) (out []json.RawMessage, left i
 		if err != nil {
 			return nil, 0, fmt.Errorf("write session %s: %w", p, err)
 		}
-		if room -= len(data); room < 0 && i > 0 {
+		room -= len(data)
+		if room < 0 && i > 0 {
 			return out, len(order) - i, nil
 		}
 		out = append(out, data)
@@ -100,7 +101,8 @@ func (h *holders) story(p place, ids []int, bad map[int]bool) story {
 	all := h.r.History.Calls
 	s := story{Space: p.space, Session: p.session, Total: len(ids)}
 	s.Nodes, s.More = h.columns(p, ids)
-	if s.How = "commits"; !h.traced {
+	s.How = "commits"
+	if !h.traced {
 		s.How = "reads"
 	}
 	seen := h.firstReads(ids)

@@ -49,7 +49,8 @@ func pick(r *sim.Result, problems []problem, most int) []int {
 	if r.History.Settled > 0 {
 		edges = append(edges, r.History.Settled)
 	}
-	if slices.Sort(edges); len(edges) > 0 {
+	slices.Sort(edges)
+	if len(edges) > 0 {
 		p.take(p.nearest(edges, nil), p.left*2/3)
 	}
 	p.spread()

@@ -102,7 +102,8 @@ func TestPageReadsWithoutScript(t *testing.T) {
 		}
 	}
 	for _, w := range want {
-		if w = strings.Join(strings.Fields(w), " "); !strings.Contains(text, w) {
+		w = strings.Join(strings.Fields(w), " ")
+		if !strings.Contains(text, w) {
 			t.Errorf("the page does not say %q", w)
 		}
 	}
@@ -167,7 +168,8 @@ func TestWriteOfLittle(t *testing.T) {
 type full int
 
 func (f *full) Write(p []byte) (int, error) {
-	if *f -= full(len(p)); *f < 0 {
+	*f -= full(len(p))
+	if *f < 0 {
 		return 0, errFull
 	}
 	return len(p), nil

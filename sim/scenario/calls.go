@@ -75,7 +75,8 @@ func (b *builder) call(v *value) (plan.Call, bool) {
 	b.count(o.at("target"), 0, &c.Target)
 	b.count(o.at("batch"), 0, &c.Batch)
 	b.wordCount(o.at("words"), &c.Words)
-	if b.count(o.at("bytes"), 0, &c.Bytes); c.Bytes > maxPadding && !b.drawn {
+	b.count(o.at("bytes"), 0, &c.Bytes)
+	if c.Bytes > maxPadding && !b.drawn {
 		b.fail(o.at("bytes"), strconv.Itoa(c.Bytes), "at most "+strconv.Itoa(maxPadding))
 	}
 	b.boolean(o.at("large"), &c.Large)

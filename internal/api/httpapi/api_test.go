@@ -123,11 +123,13 @@ func TestConversation(t *testing.T) {
 	if again := f.must(t, "POST", at("talk", "clear"), "", "Idempotency-Key", "clear"); !bytes.Equal(again.Body.Bytes(), w.Body.Bytes()) {
 		t.Errorf("a retry = %s, want %s", again.Body, w.Body)
 	}
-	if doc = decode[session.Document](t, f.must(t, "GET", at("talk", ""), "")); doc.MessageCount != 1 {
+	doc = decode[session.Document](t, f.must(t, "GET", at("talk", ""), ""))
+	if doc.MessageCount != 1 {
 		t.Errorf("after a retry there are %d messages, want the one that was written since", doc.MessageCount)
 	}
 
-	if w = f.must(t, "DELETE", at("talk", ""), ""); !strings.Contains(w.Body.String(), `"erased":true`) {
+	w = f.must(t, "DELETE", at("talk", ""), "")
+	if !strings.Contains(w.Body.String(), `"erased":true`) {
 		t.Errorf("erase = %s", w.Body)
 	}
 	if w := f.do(request("GET", at("talk", ""), "")); w.Code != 410 {

@@ -86,7 +86,8 @@ func (a *api) searchSessions(ctx context.Context, space string, lq service.ListQ
 		if err != nil {
 			return nil, err
 		}
-		if page.Exact = within != restStep; page.Next != "" {
+		page.Exact = within != restStep
+		if page.Next != "" {
 			then = within + page.Next
 		}
 		page.Next = then
@@ -94,7 +95,8 @@ func (a *api) searchSessions(ctx context.Context, space string, lq service.ListQ
 	}
 	if first && session.CheckSessionName(s.phrase) == nil {
 		q, then := lq, restStep
-		if q.Name = s.phrase; isLabel {
+		q.Name = s.phrase
+		if isLabel {
 			then = labelStep
 		}
 		if page, err := step(q, "", then); err != nil || len(page.Sessions) > 0 {
@@ -109,7 +111,8 @@ func (a *api) searchSessions(ctx context.Context, space string, lq service.ListQ
 		}
 	}
 	after, ok := strings.CutPrefix(lq.After, restStep)
-	if s.given = nil; !ok { // nothing matched exactly; or the token is bad, which the list will say
+	s.given = nil
+	if !ok { // nothing matched exactly; or the token is bad, which the list will say
 		return a.scanSessions(ctx, space, lq, s)
 	}
 	lq.After, s.given = after, func(doc *session.Document) bool {
@@ -151,7 +154,8 @@ func (a *api) scanSessions(ctx context.Context, space string, lq service.ListQue
 			}
 		}
 		looked += len(docs)
-		if lq.After, page.Next = next, next; next == "" || len(docs) < lq.Limit || lq.Allowance.Spent() {
+		lq.After, page.Next = next, next
+		if next == "" || len(docs) < lq.Limit || lq.Allowance.Spent() {
 			break
 		}
 	}
@@ -178,7 +182,8 @@ func (a *api) wants(ctx context.Context, s *listSearch, doc *session.Document, w
 		return found, true, nil
 	}
 	answer, err := a.svc.Search(ctx, doc.Space, search.Query{Words: s.words, Session: doc.ID, Limit: 1})
-	if *work += answer.Work; len(answer.Hits) == 0 {
+	*work += answer.Work
+	if len(answer.Hits) == 0 {
 		return foundMessage{incomplete: len(slices.DeleteFunc(answer.Omitted, func(why string) bool { return why == search.Behind })) > 0}, false, err
 	}
 	hit := &answer.Hits[0]

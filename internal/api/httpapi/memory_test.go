@@ -81,7 +81,8 @@ func (b *budgeted) expect(c net.Conn, status int, code string) []byte {
 func (b *budgeted) expectNothingHeld() {
 	b.t.Helper()
 	time.Sleep(5 * time.Minute)
-	if synctest.Wait(); b.budget.Used() != 0 {
+	synctest.Wait()
+	if b.budget.Used() != 0 {
 		b.t.Errorf("%d bytes are still held", b.budget.Used())
 	}
 }

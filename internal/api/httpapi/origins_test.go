@@ -53,7 +53,8 @@ func TestAllowedOrigins(t *testing.T) {
 		!strings.Contains(got.Get("Access-Control-Expose-Headers"), "Causeway-Version") {
 		t.Errorf("write = %d %s with headers %v", w.Code, w.Body, got)
 	}
-	if w = fromPage(open, friend, "GET", ""); w.Code != 200 || w.Header().Get("Access-Control-Allow-Origin") != friend {
+	w = fromPage(open, friend, "GET", "")
+	if w.Code != 200 || w.Header().Get("Access-Control-Allow-Origin") != friend {
 		t.Errorf("read = %d with headers %v", w.Code, w.Header())
 	}
 
@@ -113,7 +114,8 @@ func TestReadsOfPages(t *testing.T) {
 			}
 		}
 		w := httptest.NewRecorder()
-		if h.ServeHTTP(w, r); w.Code != c.status {
+		h.ServeHTTP(w, r)
+		if w.Code != c.status {
 			t.Errorf("GET %s from %q, %q = %d, want %d", c.path, c.site, c.origin, w.Code, c.status)
 		}
 		if shown := w.Header().Get("Access-Control-Allow-Origin"); shown != "" && (shown != c.origin || c.status != 200) {
@@ -147,7 +149,8 @@ func TestOneDigestOfASpace(t *testing.T) {
 		for range 5 {
 			all.Go(func() {
 				w := httptest.NewRecorder()
-				if h.ServeHTTP(w, request("GET", "/v1/spaces/default/digest", "")); w.Code != 200 {
+				h.ServeHTTP(w, request("GET", "/v1/spaces/default/digest", ""))
+				if w.Code != 200 {
 					t.Errorf("digest = %d %s", w.Code, w.Body)
 				}
 			})

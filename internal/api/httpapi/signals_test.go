@@ -204,7 +204,8 @@ func (w *wire) Subscribe(subject string) (func(), error) {
 	return func() {
 		w.net.mu.Lock()
 		defer w.net.mu.Unlock()
-		if w.subs[subject]--; w.subs[subject] == 0 {
+		w.subs[subject]--
+		if w.subs[subject] == 0 {
 			delete(w.subs, subject)
 		}
 	}, nil

@@ -82,7 +82,8 @@ func (a *api) shortenChanges(space, id string, changes []session.Change) {
 	tokens := make([]*string, len(changes))
 	for i := range changes {
 		c := &changes[i]
-		if tokens[i] = &c.Version; c.Message != nil {
+		tokens[i] = &c.Version
+		if c.Message != nil {
 			a.shorten(space, c.Session, &c.Message.Version)
 		}
 	}

@@ -52,7 +52,8 @@ func TestFindOldConversations(t *testing.T) {
 		t.Errorf("a label of 120 sessions finds %d", len(out.Sessions))
 	}
 	next := find(map[string]any{"words": "ann"}, "ann")
-	if next = find(map[string]any{"words": "ann", "after": next}, "joanna"); next != "" {
+	next = find(map[string]any{"words": "ann", "after": next}, "joanna")
+	if next != "" {
 		t.Errorf("next is %q at the end", next)
 	}
 }

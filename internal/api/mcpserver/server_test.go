@@ -137,7 +137,8 @@ func TestTaskOnce(t *testing.T) {
 	if out, refused := call[task](t, c, "complete_tool", done); out.Status != "done" {
 		t.Errorf("complete: %+v %s", out, refused)
 	}
-	if two = ask("two"); two.Yours || two.Result != "paid" {
+	two = ask("two")
+	if two.Yours || two.Result != "paid" {
 		t.Errorf("afterwards: %+v", two)
 	}
 }

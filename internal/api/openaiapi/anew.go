@@ -199,7 +199,8 @@ func afterBreak(content json.RawMessage) (_ json.RawMessage, found bool) {
 		if kindOf(part["text"]) != aString {
 			continue
 		}
-		if part["text"], found = afterBreak(part["text"]); !found {
+		part["text"], found = afterBreak(part["text"])
+		if !found {
 			continue
 		}
 		if part.text("text") == "" {

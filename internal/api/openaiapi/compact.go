@@ -85,7 +85,8 @@ func (e *Endpoint) summarise(c *Call, t *turn, rest string) (summary string, usa
 		if err = cmp.Or(context.Cause(ctx), err); err != nil {
 			return "", nil, err
 		}
-		if summary = summaryMark + strings.TrimSpace(responses.Text(result.Output)); summary == summaryMark || result.Status != completed {
+		summary = summaryMark + strings.TrimSpace(responses.Text(result.Output))
+		if summary == summaryMark || result.Status != completed {
 			return "", nil, refuse(http.StatusBadGateway, "model_broken", "", "the model has not finished the summary")
 		}
 		input, output = input+fieldsOf(result.Usage).number("input_tokens"), output+fieldsOf(result.Usage).number("output_tokens")

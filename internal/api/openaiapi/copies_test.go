@@ -440,7 +440,8 @@ func (s *sites) replaceElsewhere(history ...string) {
 	s.do(office, "POST", "sessions", object{"id": s.name})
 	for i, text := range []string{"<q1>", "<q2>", "<q3>"} {
 		s.do(office, "POST", s.path("/messages"), says("user", text))
-		if s.tick(); i == 0 {
+		s.tick()
+		if i == 0 {
 			s.sync()
 		}
 	}
@@ -480,7 +481,8 @@ func TestSettlingInLongSession(t *testing.T) {
 			s.check(err)
 			r := &countingReader{Reader: tx}
 			cmds, err := copies.Next(r, notes[0], "core")
-			if gets = append(gets, r.gets); len(cmds) != 1 || len(cmds[0].Rewrite.Replaces) != 2 || cmds[0].Rewrite.Keep != nil {
+			gets = append(gets, r.gets)
+			if len(cmds) != 1 || len(cmds[0].Rewrite.Replaces) != 2 || cmds[0].Rewrite.Keep != nil {
 				t.Errorf("got the commands %+v, want a removal of two copies without an order", cmds)
 			}
 			return err

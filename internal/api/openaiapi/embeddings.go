@@ -28,7 +28,8 @@ func (e *Endpoint) createEmbeddings(c *Call) error {
 	c.keepOnly(f, known...)
 	c.takeModelFromPath(f)
 	model := f.text("model")
-	if delete(f, "model"); model == "" {
+	delete(f, "model")
+	if model == "" {
 		return invalid("model", "the name of a model")
 	}
 	if kind := kindOf(f["input"]); kind != aString && kind != anArray {

@@ -145,7 +145,8 @@ func (rt *Route) Serve(c *Call) error {
 		}
 	}()
 	for name, values := range c.R.URL.Query() {
-		if name = strings.TrimSuffix(name, "[]"); !slices.Contains(rt.query, name) {
+		name = strings.TrimSuffix(name, "[]")
+		if !slices.Contains(rt.query, name) {
 			c.ignore(name)
 		} else if name == "include" && slices.ContainsFunc(values, func(v string) bool { return !alwaysIncluded(v) }) {
 			c.ignore(name)

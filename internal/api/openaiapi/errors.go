@@ -94,7 +94,8 @@ func (e *Endpoint) Explain(err error) *Error {
 
 func unanswered(why *modelserver.UnavailableError) *Error {
 	told := refuse(http.StatusServiceUnavailable, "model_unavailable", "", "%s", why.Error())
-	if told.RetryAfter = int(math.Ceil(why.RetryAfter.Seconds())); why.Status == http.StatusTooManyRequests {
+	told.RetryAfter = int(math.Ceil(why.RetryAfter.Seconds()))
+	if why.Status == http.StatusTooManyRequests {
 		told.Status, told.Code = why.Status, "rate_limit_exceeded"
 	}
 	if why.Unfit != nil {

@@ -136,7 +136,8 @@ func (f *fixture) model(w http.ResponseWriter, r *http.Request) {
 	f.asked <- r.Header.Get("Authorization") + string(body)
 	f.gate.RLock()
 	defer f.gate.RUnlock()
-	switch r.Body = io.NopCloser(bytes.NewReader(body)); {
+	r.Body = io.NopCloser(bytes.NewReader(body))
+	switch {
 	case f.down.Load():
 		w.WriteHeader(http.StatusInternalServerError)
 	case f.breaks.Load():

@@ -95,7 +95,8 @@ func (e *Endpoint) history(ctx context.Context, t *turn, room *session.Allowance
 		q.Media = e.mediaBudget(t)
 	}
 	read := func() (session.ModelPage, error) {
-		if q.SkipAway = t.away; !t.view.stored {
+		q.SkipAway = t.away
+		if !t.view.stored {
 			return modelview.UnsavedPage(q)
 		}
 		return e.node.ModelView(service.WithMarks(ctx, service.PagePatience), t.cmd.Space, t.cmd.Session, q)
@@ -250,7 +251,8 @@ func (e *Endpoint) readBackwards(ctx context.Context, space, id string, most int
 					return
 				}
 			}
-			if q.Before, most = next, most-len(msgs); next == "" {
+			q.Before, most = next, most-len(msgs)
+			if next == "" {
 				return
 			}
 		}

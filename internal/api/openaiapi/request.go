@@ -136,7 +136,8 @@ func gatherTools(f fields) {
 	f["input"] = encode(slices.DeleteFunc(items, func(raw json.RawMessage) bool {
 		item := fieldsOf(raw)
 		more, ok := modelapi.Elements(item["tools"])
-		if ok = ok && item.text("type") == "additional_tools"; ok {
+		ok = ok && item.text("type") == "additional_tools"
+		if ok {
 			tools = append(tools, more...)
 		}
 		return ok

@@ -77,7 +77,8 @@ func (e *Endpoint) liveRun(c *Call, at ref) *run {
 	if r == nil || !r.store {
 		return nil
 	}
-	if e.dropIfRemoved(r); r.life.Err() != nil {
+	e.dropIfRemoved(r)
+	if r.life.Err() != nil {
 		return nil
 	}
 	return r

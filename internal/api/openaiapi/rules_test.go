@@ -44,7 +44,8 @@ func TestRetryWithoutKeyGivesOneTurn(t *testing.T) {
 	for calls, conversation := range []any{id, nil} { // two customers can send the same first words
 		body := object{"model": "chat", "input": "one", "conversation": conversation}
 		f.timeOut(body)
-		if f.do("POST", "/responses", body, "X-Stainless-Retry-Count", "1").is(200); len(f.asked) != calls {
+		f.do("POST", "/responses", body, "X-Stainless-Retry-Count", "1").is(200)
+		if len(f.asked) != calls {
 			t.Fatalf("got %d further calls of the model, want %d", len(f.asked), calls)
 		}
 	}
@@ -142,7 +143,8 @@ func TestRightsAreCheckedBeforeTheModelIsCalled(t *testing.T) {
 		"write:shop/other ask:*":          "scope_missing",
 		"write:shop ask:*|user assistant": "role_not_allowed", "write:shop ask:*|system assistant": "role_not_allowed",
 	} {
-		if f.ask("one", in, "Authorization", "Bearer "+bearer).is(403, code); len(f.asked) > 0 {
+		f.ask("one", in, "Authorization", "Bearer "+bearer).is(403, code)
+		if len(f.asked) > 0 {
 			t.Fatalf("%s has called the model", bearer)
 		}
 	}

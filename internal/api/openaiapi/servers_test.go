@@ -177,7 +177,8 @@ var serverReplies = []struct {
 func replyFixture(t *testing.T, reply serverReply, spares func(body []byte) bool) *fixture {
 	cloud := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		body, err := io.ReadAll(r.Body)
-		switch r.Body = io.NopCloser(bytes.NewReader(body)); {
+		r.Body = io.NopCloser(bytes.NewReader(body))
+		switch {
 		case err != nil || spares(body):
 			scripted.Model{}.ServeHTTP(w, r)
 		case reply.api == "responses" && !strings.HasSuffix(r.URL.Path, "/responses"):

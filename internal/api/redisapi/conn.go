@@ -139,7 +139,8 @@ func (c *conn) answer(ctx context.Context, list []request) bool {
 		if !c.reply(replies...) || !goes {
 			return false
 		}
-		if c.replies.release(); c.queued == nil {
+		c.replies.release()
+		if c.queued == nil {
 			c.queueMemory.release() // only now: the reply to EXEC may hold queued arguments
 		}
 		list = list[len(replies):]
@@ -151,7 +152,8 @@ func (c *conn) answer(ctx context.Context, list []request) bool {
 func (c *conn) next(ctx context.Context, list []request) (replies []any, goes bool) {
 	first := &list[0]
 	if err := c.identify(); err != nil {
-		if c.discard(); first.name != "auth" && first.name != "hello" && first.name != "quit" {
+		c.discard()
+		if first.name != "auth" && first.name != "hello" && first.name != "quit" {
 			return []any{c.refuse(first.name, c.server.Spaces[c.space], "", err)}, true
 		}
 	}
@@ -281,7 +283,8 @@ func (c *conn) beginIn(db int, r session.Reader, w writes.Writing) *txn {
 	now, doubt := s.now()
 	files, _ := r.(large.Expander)     // it reads only what the guarded store refers to
 	cache, _ := r.(session.MemoSource) // it is asked only after the guard has allowed the head of the session
-	if r = service.GuardReader(who, space, r); w != nil {
+	r = service.GuardReader(who, space, r)
+	if w != nil {
 		w = service.GuardWriting(who, space, w, now)
 	}
 	return &txn{

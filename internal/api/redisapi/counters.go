@@ -94,7 +94,8 @@ func (c *counter) of(origin vclock.Origin) (tallyName, tally) {
 }
 
 func (c *counter) find(name tallyName) (n tally, there bool) {
-	if n, there = c.newer[name]; !there {
+	n, there = c.newer[name]
+	if !there {
 		n, there = c.older[name]
 	}
 	return n, there

@@ -165,7 +165,8 @@ func (t *txn) settle(name, part string, until int64) error {
 		}
 	case h.idle && talks && part != conversation, inParts:
 		// The session keeps its idle time, or a deadline that this client could not give to the other parts.
-		if want = (map[string]int64{}); part != "" {
+		want = (map[string]int64{})
+		if part != "" {
 			want[part] = until
 		}
 	case last != h.end() || asSpan:
@@ -379,7 +380,8 @@ func expire(word string) command {
 		asked := map[string]bool{}
 		for _, option := range args[2:] {
 			name := strings.ToUpper(string(option))
-			if asked[name] = true; name != "NX" && name != "XX" && name != "GT" && name != "LT" {
+			asked[name] = true
+			if name != "NX" && name != "XX" && name != "GT" && name != "LT" {
 				return nil, redisError("ERR Unsupported option " + string(option))
 			}
 		}

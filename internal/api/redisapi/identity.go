@@ -194,7 +194,8 @@ func (c *conn) record(space string, t *trail, err error) {
 	}
 	for _, r := range t.removals {
 		line := c.auditLine(r.call, space, r.Session)
-		if line.Effect, line.Message = r.Effect, r.Message; r.Erasing {
+		line.Effect, line.Message = r.Effect, r.Message
+		if r.Erasing {
 			c.server.Audit.Act(line)
 		} else {
 			c.server.Audit.Removal(line)

@@ -166,7 +166,8 @@ type counted struct {
 func (c counted) Scan(prefix, from []byte, reverse bool) iter.Seq2[session.Entry, error] {
 	return func(yield func(session.Entry, error) bool) {
 		for e, err := range c.Writing.Scan(prefix, from, reverse) {
-			if *c.records++; !yield(e, err) {
+			*c.records++
+			if !yield(e, err) {
 				return
 			}
 		}
@@ -224,7 +225,8 @@ func TestLargeTables(t *testing.T) {
 		for i := 0; i < len(page); i += 2 {
 			seen[string(page[i].([]byte))] = true
 		}
-		if cursor = string(reply[0].([]byte)); len(page) > 200 {
+		cursor = string(reply[0].([]byte))
+		if len(page) > 200 {
 			t.Fatalf("a page has %d parts", len(page))
 		}
 		c.do("HDEL", "a", string(page[0].([]byte))) // a scan misses nothing when fields go meanwhile

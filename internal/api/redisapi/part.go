@@ -157,7 +157,8 @@ func (t *txn) patch(key []byte, change map[string]any, after func(*part)) error 
 func patchOf(key []byte, change map[string]any) session.PatchContext {
 	at := placeOf(string(key))
 	if !at.named(key) {
-		if change["key"] = string(key); len(key) == 0 || !utf8.Valid(key) {
+		change["key"] = string(key)
+		if len(key) == 0 || !utf8.Valid(key) {
 			change["bytes"] = valueOf(key)
 		}
 	}
@@ -204,7 +205,8 @@ func (t *txn) adjust(key []byte, kind session.ChangeKind, members []row) error {
 	size := 0
 	for i, r := range members {
 		do.Changes = append(do.Changes, session.Adjustment{Kind: kind, Value: r.value, Path: "/" + root + "/" + at.part + "/set"})
-		if size += len(r.value); kind == session.SetRemove {
+		size += len(r.value)
+		if kind == session.SetRemove {
 			members[i].value = nil
 		}
 	}

@@ -160,7 +160,8 @@ func (t *txn) redactUntil(name string, until int64) error {
 	}
 	var ids []string
 	for m, err := range live.All() {
-		if t.visits++; err == nil && m.At.UnixMilli() < until {
+		t.visits++
+		if err == nil && m.At.UnixMilli() < until {
 			ids = append(ids, strings.Clone(m.ID))
 			err = t.memory.add(valueBytes + len(m.ID))
 		}

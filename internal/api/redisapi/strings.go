@@ -302,7 +302,8 @@ func within(from, to, n int64) (first, last int64) {
 	if to < 0 {
 		to = max(to+n, 0)
 	}
-	if to = min(to, n-1); from > to {
+	to = min(to, n-1)
+	if from > to {
 		return 0, 0
 	}
 	return from, to + 1
@@ -310,7 +311,8 @@ func within(from, to, n int64) (first, last int64) {
 
 // grown returns a copy of a string that is padded with zeros to at least n bytes.
 func (t *txn) grown(b []byte, n int64) ([]byte, error) {
-	if n = max(n, int64(len(b))); n > int64(max(MaxArg, len(b))) {
+	n = max(n, int64(len(b)))
+	if n > int64(max(MaxArg, len(b))) {
 		return nil, errStringSize
 	}
 	if err := t.memory.add(int(n)); err != nil {

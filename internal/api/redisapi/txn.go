@@ -176,7 +176,8 @@ func (t *txn) noteMissed(h *held) {
 }
 
 func (t *txn) keep(name string, h *held) {
-	if t.heldBytes += h.size + entryBytes; t.held == nil || t.heldBytes > keptBytes {
+	t.heldBytes += h.size + entryBytes
+	if t.held == nil || t.heldBytes > keptBytes {
 		t.held, t.heldBytes = map[string]*held{}, h.size+entryBytes
 	}
 	t.held[name] = h
@@ -336,7 +337,8 @@ func (t *txn) write(name string, do session.Action, after func(*held)) error {
 		}
 	}
 	next.id, next.version = done.Session, done.Version
-	if after(&next); next.size > maxViewBytes*3/4 { // more than a context holds: most of it was written over
+	after(&next)
+	if next.size > maxViewBytes*3/4 { // more than a context holds: most of it was written over
 		return nil
 	}
 	t.keep(name, &next)

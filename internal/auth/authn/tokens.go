@@ -220,7 +220,8 @@ func (t *Tokens) verify(repair bool) (whole bool, err error) {
 	var stored keptTokens
 	text, err := os.ReadFile(filepath.Join(t.dir, tokensFile))
 	readable := errors.Is(err, fs.ErrNotExist) || err == nil && json.Unmarshal(text, &stored) == nil
-	if whole = readable && slices.EqualFunc(stored.Revoked, t.kept.Revoked, sameRevocation); whole || !repair {
+	whole = readable && slices.EqualFunc(stored.Revoked, t.kept.Revoked, sameRevocation)
+	if whole || !repair {
 		return whole, nil
 	}
 	return false, t.keep(t.kept)

@@ -103,7 +103,8 @@ func NewJoining(data string, i trust.Invitation) (*Joining, error) {
 // the invitation of another node before that node's key is replaced.
 func (j *Joining) Ask(name string) (trust.JoinAsk, error) {
 	if j.before != nil {
-		if name = cmp.Or(name, j.before.Who.Name); name != j.before.Who.Name {
+		name = cmp.Or(name, j.before.Who.Name)
+		if name != j.before.Who.Name {
 			return trust.JoinAsk{}, j.otherName()
 		}
 	}
@@ -177,7 +178,8 @@ func (j *Joining) Take(told trust.JoinTold) (*Set, error) {
 	if !slices.ContainsFunc(s.issuers, s.Chain[1].Equal) {
 		s.issuers = append(s.issuers, s.Chain[1])
 	}
-	if s.told = told.Records; told.First {
+	s.told = told.Records
+	if told.First {
 		s.Settings.Begins = s.Who.Region
 	}
 	if j.before != nil {

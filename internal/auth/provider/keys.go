@@ -184,7 +184,8 @@ func (k *providerKeys) update(ctx context.Context) error {
 
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	if k.current = err == nil; k.current && !reflect.DeepEqual(keys, k.keys) {
+	k.current = err == nil
+	if k.current && !reflect.DeepEqual(keys, k.keys) {
 		k.keys = keys
 		k.changes.Add(1)
 	}

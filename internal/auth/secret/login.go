@@ -96,7 +96,8 @@ func (v *Vault) secretID(ctx context.Context) (string, error) {
 		return "", fmt.Errorf("unwrap %s: %w", v.cfg.SecretIDRef().Key, err)
 	}
 	found := openedID{Wrapped: wrapped}
-	if found.ID, _ = a.Data["secret_id"].(string); found.ID == "" {
+	found.ID, _ = a.Data["secret_id"].(string)
+	if found.ID == "" {
 		return "", fmt.Errorf("%s: something else than a secret id was wrapped", v.cfg.SecretIDRef().Key)
 	}
 	v.opened = found
@@ -173,7 +174,8 @@ func (v *Vault) Run(ctx context.Context) error {
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
-		if v.note(err); err != nil && remind.Due(time.Now()) {
+		v.note(err)
+		if err != nil && remind.Due(time.Now()) {
 			v.log.Warn("login to Vault not renewed", slog.Any("error", err))
 		}
 	}

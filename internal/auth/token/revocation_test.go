@@ -60,7 +60,8 @@ func TestExchangedTokenEndsWithTheProvidersToken(t *testing.T) {
 		t.Fatal(err)
 	}
 	var set token.Revoked
-	if set.Add(token.Revocation{Subject: "ann", Before: at}); !set.Hits(&own) {
+	set.Add(token.Revocation{Subject: "ann", Before: at})
+	if !set.Hits(&own) {
 		t.Errorf("the token with lineage %+v holds", own.Lineage)
 	}
 }

@@ -132,12 +132,14 @@ func parsePlace(word string) (place, error) {
 	if !session.ValidName(p.space.text) && (p.space.text != "" || !p.space.open) {
 		return bad("that is no space")
 	}
-	if p.inside = inside; !inside {
+	p.inside = inside
+	if !inside {
 		return p, nil
 	}
 	inner, p.session.open = strings.CutSuffix(inner, "*")
 	var ok bool
-	if p.session.text, ok = unescaped(inner); !ok || p.session.text == "" && !p.session.open {
+	p.session.text, ok = unescaped(inner)
+	if !ok || p.session.text == "" && !p.session.open {
 		return bad("that is no session; characters other than letters, digits and -._~:@ are written like %20")
 	}
 	if p.session.text != "" && session.CheckSessionName(p.session.text) != nil && !p.session.open {

@@ -67,7 +67,8 @@ func (l *Ledger) EarlierDevices() map[string][]EarlierDevice {
 			all[n.Name] = append(all[n.Name], EarlierDevice{Key: key, Joined: n.Certificate.NotBefore, Revoked: true})
 		}
 		d := &all[n.Name][at]
-		if d.Revoked = d.Revoked && l.isRevoked(n.Certificate); d.Erase != EraseDelivered {
+		d.Revoked = d.Revoked && l.isRevoked(n.Certificate)
+		if d.Erase != EraseDelivered {
 			d.Erase = l.Erasure(hashOf(n.Certificate))
 		}
 	}

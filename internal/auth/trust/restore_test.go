@@ -167,7 +167,8 @@ func TestRevokeReachesLostCertificates(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if addAll(t, l, acme.record(t, names[0], body)); !l.Retired(lost[0]) {
+	addAll(t, l, acme.record(t, names[0], body))
+	if !l.Retired(lost[0]) {
 		t.Error("the lost certificate is not retired")
 	}
 }

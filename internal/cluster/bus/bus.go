@@ -271,7 +271,8 @@ func (b *Bus) Run(ctx context.Context) (err error) {
 		case <-b.lg.failed:
 			return b.lg.fatalError()
 		case <-again:
-			if offFor += reviveEvery; b.srv.JetStreamEnabled() {
+			offFor += reviveEvery
+			if b.srv.JetStreamEnabled() {
 				offFor = 0
 			}
 			// A server marks JetStream as off first, and stops its streams some seconds later.

@@ -115,7 +115,8 @@ func (j *ClaimJudge) Decide(ctx context.Context, ask protocol.ClaimAsk) (told *p
 	ctx, cancel := context.WithTimeout(ctx, APITimeout)
 	defer cancel()
 	arbiter.Arbiter{Host: arbiterHost{j, ctx}, Node: j.Node.Name()}.Decide(ask, func(decided *protocol.ClaimTold, err error) {
-		if told = decided; err != nil && ctx.Err() == nil {
+		told = decided
+		if err != nil && ctx.Err() == nil {
 			j.Log.Warn("claim not decided", slog.String("node", ask.Node), slog.Any("error", err))
 		}
 	})

@@ -55,7 +55,8 @@ func JoinWith(ctx context.Context, data, invitation, name string, needs trust.Ne
 			return nil, err
 		}
 		var again error
-		if told, again = askAround(ctx, d, i, question); again == nil || ctx.Err() == nil { // else the earlier error says more
+		told, again = askAround(ctx, d, i, question)
+		if again == nil || ctx.Err() == nil { // else the earlier error says more
 			err = again
 		}
 	}

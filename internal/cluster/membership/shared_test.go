@@ -32,7 +32,8 @@ func TestSharedNames(t *testing.T) {
 		t.Errorf("the log told it %d times", n)
 	}
 	st = service.Status{}
-	if s.Report(&st, last.Add(sharedFor+1)); len(st.Degraded) != 0 || s.Has("till-1", last) {
+	s.Report(&st, last.Add(sharedFor+1))
+	if len(st.Degraded) != 0 || s.Has("till-1", last) {
 		t.Errorf("still degraded: %+v", st.Degraded)
 	}
 }

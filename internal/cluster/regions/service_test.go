@@ -74,7 +74,8 @@ func TestFilesAreListedOnceAndThenOnlyNewOnes(t *testing.T) {
 		t.Helper()
 		told, err := s.tellFiles("us", at)
 		must(t, err)
-		if at = told.Next; !slices.EqualFunc(told.Files, want, func(f protocol.FileListed, space string) bool { return f.Space == space }) {
+		at = told.Next
+		if !slices.EqualFunc(told.Files, want, func(f protocol.FileListed, space string) bool { return f.Space == space }) {
 			t.Fatalf("%s: %+v, want files of %v", when, told.Files, want)
 		}
 	}

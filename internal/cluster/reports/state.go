@@ -107,7 +107,8 @@ func pausesIngest(m protocol.Mode) bool { return m.Name == uplink.IngestPaused }
 
 // latest returns an edge's last report of either kind; r.mu is held.
 func (r *Reports) latest(name string) (h health.Heard, known bool) {
-	if h, known = r.stalled[name]; !known {
+	h, known = r.stalled[name]
+	if !known {
 		h, known = r.heard[name]
 	}
 	return h, known
@@ -151,7 +152,8 @@ func (r *Reports) edge(name string, attachedHere bool, now time.Time) service.Ed
 
 // plausible keeps a time of an edge within what JSON can encode, so that one edge cannot break the list of all.
 func plausible(t time.Time) time.Time {
-	if t = t.UTC(); t.Year() < 0 || t.Year() > 9999 {
+	t = t.UTC()
+	if t.Year() < 0 || t.Year() > 9999 {
 		return time.Time{}
 	}
 	return t

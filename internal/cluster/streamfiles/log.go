@@ -160,7 +160,8 @@ func (l Log) checkGone(through uint64) error {
 			return err
 		}
 		for r := range Records(block) {
-			if later = true; r.Seq <= through {
+			later = true
+			if r.Seq <= through {
 				return fmt.Errorf("%s still has record %d", f.path, r.Seq)
 			}
 		}

@@ -48,10 +48,12 @@ func fileOf(kind string, p map[string]json.RawMessage) *File {
 	case "image", "document":
 		source := object(p["source"])
 		f = File{Kind: "image", Type: str(source["media_type"]), URL: str(source["url"]), ID: str(source["file_id"]), api: Anthropic}
-		if f.Name = str(p["title"]); kind == "document" {
+		f.Name = str(p["title"])
+		if kind == "document" {
 			f.Kind = "file"
 		}
-		if f.Data = str(source["data"]); str(source["type"]) == "text" {
+		f.Data = str(source["data"])
+		if str(source["type"]) == "text" {
 			f.Data = base64.StdEncoding.EncodeToString([]byte(f.Data))
 		}
 	default:
@@ -102,7 +104,8 @@ var fromURLSafe = strings.NewReplacer("-", "+", "_", "/")
 // standardBase64 returns data in the standard alphabet, or "" if it is not base64. Google's Python library
 // writes the URL-safe one.
 func standardBase64(data string) string {
-	if data = fromURLSafe.Replace(data); isBase64(data) {
+	data = fromURLSafe.Replace(data)
+	if isBase64(data) {
 		return data
 	}
 	return ""

@@ -103,7 +103,8 @@ const maxValueDepth = 12
 type lines []string
 
 func (l *lines) add(text string) {
-	if text = legible(text, maxQuoting); text != "" {
+	text = legible(text, maxQuoting)
+	if text != "" {
 		*l = append(*l, text)
 	}
 }
@@ -133,7 +134,8 @@ func (l *lines) step(t *Told) {
 }
 
 func (l *lines) call(c *Call) {
-	if l.add(c.Name); c.Arguments == nil { // they have a name that the model view does not know
+	l.add(c.Name)
+	if c.Arguments == nil { // they have a name that the model view does not know
 		l.hosted(with(with(c.raw, "name", nil), "function", nil))
 	}
 	l.payload(c.Arguments)
@@ -203,7 +205,8 @@ func (l *lines) members(list [][]byte, framed bool, depth int) {
 			kind = str(member[1])
 		}
 	}
-	if framed = framed || isPartType(kind); isNoteType(kind) {
+	framed = framed || isPartType(kind)
+	if isNoteType(kind) {
 		return
 	}
 	for member := range slices.Chunk(list, 2) {

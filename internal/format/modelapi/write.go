@@ -75,7 +75,8 @@ const (
 
 // ToolName gives the name of a tool as all APIs take it.
 func ToolName(s string) string {
-	if s = plainName(s, maxToolName); s == "" {
+	s = plainName(s, maxToolName)
+	if s == "" {
 		return "unknown"
 	}
 	if c := s[0]; c == '-' || '0' <= c && c <= '9' {

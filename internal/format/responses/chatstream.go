@@ -193,7 +193,8 @@ func (s *chatStream) call(d callDelta, attached Fields) {
 	it, tool := s.calls[d.Index], cmp.Or(s.tools[d.Function.Name], toolKind{name: d.Function.Name})
 	if it == nil || d.ID != "" && d.ID != it.callID && d.Function.Name != "" { // some servers give every call the index 0
 		it = s.open("fc", &item{kind: kindCall, callID: cmp.Or(d.ID, s.nextID("call")), tool: tool})
-		if it.attached.Call = (Fields{}); len(s.calls) == 0 {
+		it.attached.Call = (Fields{})
+		if len(s.calls) == 0 {
 			it.attached.Message = s.attached
 		}
 		s.calls[d.Index] = it

@@ -102,7 +102,8 @@ func elements(v json.RawMessage) []json.RawMessage {
 
 // inner returns copies of the names and values in v, if v is valid JSON that begins with the bracket.
 func inner(v []byte, bracket byte) (list []json.RawMessage, ok bool) {
-	if v = bytes.TrimSpace(v); len(v) == 0 || v[0] != bracket {
+	v = bytes.TrimSpace(v)
+	if len(v) == 0 || v[0] != bracket {
 		return nil, false
 	}
 	if _, ok := rawjson.Scan(v, rawjson.DepthLimit); !ok && !json.Valid(v) { // which allows more depth

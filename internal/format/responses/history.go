@@ -114,12 +114,14 @@ func chatMessage(f Fields, form historyForm) Fields {
 		if form != asStored {
 			only(call, callMembers)
 		}
-		if calls[i] = encode(call); form == retold {
+		calls[i] = encode(call)
+		if form == retold {
 			function := members(call["function"])
 			f["content"] = joinContent(f["content"], encode(fmt.Sprintf("[Called the tool %s with %s]", text(function["name"]), text(function["arguments"]))))
 		}
 	}
-	if delete(f, "tool_calls"); len(calls) > 0 && form != retold {
+	delete(f, "tool_calls")
+	if len(calls) > 0 && form != retold {
 		f["tool_calls"] = encode(calls)
 	}
 	return f
@@ -198,7 +200,8 @@ func joinMessages(row []Fields) Fields {
 		}
 		contents = append(contents, f["content"])
 	}
-	if last["content"] = joinContent(contents...); speakers {
+	last["content"] = joinContent(contents...)
+	if speakers {
 		delete(last, "name")
 	}
 	return last

@@ -179,7 +179,8 @@ func (r *Request) simplifyHistory(history []json.RawMessage) bool {
 		return list
 	}
 	for before := sent(); r.form < retold; {
-		if r.form++; !reflect.DeepEqual(sent(), before) {
+		r.form++
+		if !reflect.DeepEqual(sent(), before) {
 			return true
 		}
 	}
@@ -207,7 +208,8 @@ func (r *Request) Settings() (settings []byte) {
 		settings = append(settings, "tools"...)
 	}
 	for _, h := range r.hints {
-		if settings = append(settings, h.field...); h.field != "prompt_cache_key" { // its value differs by conversation
+		settings = append(settings, h.field...)
+		if h.field != "prompt_cache_key" { // its value differs by conversation
 			settings = append(settings, h.value...)
 		}
 	}

@@ -100,7 +100,8 @@ func PassOn(fields Fields) (*Request, error) {
 	if format := style["format"]; format != nil {
 		r.binding["text"] = object{"format": format}
 	}
-	if delete(style, "format"); len(style) > 0 {
+	delete(style, "format")
+	if len(style) > 0 {
 		r.hint("text.verbosity", "text", fields["text"]) // takes the place of the binding part
 	}
 	for _, h := range hintFields {

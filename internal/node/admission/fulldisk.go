@@ -112,7 +112,8 @@ func (a *Controller) ClassOfFrames(frames []*protocol.Frame) store.Class {
 	size, erases := 0, len(frames) == 0 // without frames a core node only notes how far it has read a stream
 	for _, f := range frames {
 		for i := range f.Entries {
-			if size += len(f.Entries[i].Bytes); size > besideErasures {
+			size += len(f.Entries[i].Bytes)
+			if size > besideErasures {
 				return store.Sync
 			}
 			op, err := session.DecodeOp(f.Entries[i].Bytes) // what is wrong with an op is for the replica to say

@@ -65,7 +65,8 @@ func TestBackupHasTheFilesOfItsMoment(t *testing.T) {
 			w := &duringBackup{do: func() {
 				f.must(c.method, c.path, c.body)
 				f.Files().EndStay("default", "s")
-				if f.Files().Look(t.Context(), "default", "s"); f.Files().Holds(photo) != c.waits {
+				f.Files().Look(t.Context(), "default", "s")
+				if f.Files().Holds(photo) != c.waits {
 					t.Errorf("the file is on the disk during the backup: %v, want %v", !c.waits, c.waits)
 				}
 			}}
@@ -75,7 +76,8 @@ func TestBackupHasTheFilesOfItsMoment(t *testing.T) {
 			if _, end, err := backup.Restore(&w.written, t.TempDir(), false); err != nil || end.Files != 1 || len(end.LeftOut) > 0 {
 				t.Errorf("restored %+v, %v; want the file", end, err)
 			}
-			if f.Files().Look(t.Context(), "default", "s"); f.Files().Holds(photo) {
+			f.Files().Look(t.Context(), "default", "s")
+			if f.Files().Holds(photo) {
 				t.Error("the file stays after the backup")
 			}
 		})
@@ -90,11 +92,13 @@ func TestTextKeepsItsFile(t *testing.T) {
 		t.Errorf("%d files are to come, want the linked one", n)
 	}
 	photo := f.oldPhoto()
-	if f.Files().Look(t.Context(), "default", "s"); !f.Files().Holds(photo) {
+	f.Files().Look(t.Context(), "default", "s")
+	if !f.Files().Holds(photo) {
 		t.Error("the linked file was deleted")
 	}
 	f.must("POST", "/s/texts/report/edits", `{"edits":[{"pos":0,"del":20}]}`)
-	if f.Files().Look(t.Context(), "default", "s"); f.Files().Holds(photo) {
+	f.Files().Look(t.Context(), "default", "s")
+	if f.Files().Holds(photo) {
 		t.Error("the file stays without its link")
 	}
 }

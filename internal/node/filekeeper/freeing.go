@@ -153,7 +153,8 @@ func (s *spares) set(at files.Session, list map[string]spare) {
 	if s.bySession == nil {
 		s.bySession = map[files.Session]map[string]spare{}
 	}
-	if s.bySession[at] = list; len(list) == 0 {
+	s.bySession[at] = list
+	if len(list) == 0 {
 		delete(s.bySession, at)
 	}
 }

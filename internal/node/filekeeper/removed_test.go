@@ -291,7 +291,8 @@ func TestUploadThatMayBeRemovedIsKeptOrRefused(t *testing.T) {
 	other.attach("m1", "soon")
 	other.redact("m1")
 	f.takeFrom(other)
-	if f.Files().Look(t.Context(), "default", "s"); f.serves("soon") || f.serves("late") {
+	f.Files().Look(t.Context(), "default", "s")
+	if f.serves("soon") || f.serves("late") {
 		t.Error("a file is served that a redacted message may have named")
 	}
 	f.name("m2", "soon")

@@ -122,7 +122,8 @@ func (x *Reader) value(id string, ref large.Ref) ([]byte, error) {
 		}
 	}
 	if x.reserve != nil && x.files.Holds(f) {
-		if x.taken += ref.Size; x.taken > x.reserved {
+		x.taken += ref.Size
+		if x.taken > x.reserved {
 			if err := x.reserve(x.taken - x.reserved); err != nil {
 				return nil, err
 			}

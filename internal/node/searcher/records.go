@@ -34,7 +34,8 @@ func (s *Searcher) Run(ctx context.Context) error {
 				failed = err
 			}
 		}
-		if again = again || overflowed; (again || !passed) && time.Now().After(nextPass) {
+		again = again || overflowed
+		if (again || !passed) && time.Now().After(nextPass) {
 			err := s.pass(ctx, again)
 			nextPass, passed, again, failed = time.Now().Add(longest), err == nil, again && err != nil, errors.Join(failed, err)
 		}
@@ -76,7 +77,8 @@ func (s *Searcher) step(ctx context.Context, space string, batch []search.Stale)
 			if err != nil && !errors.Is(err, session.ErrCorrupt) {
 				return err
 			}
-			if one.Anew = one.Anew || anew; err == nil && (is || one.Anew) {
+			one.Anew = one.Anew || anew
+			if err == nil && (is || one.Anew) {
 				due = append(due, one)
 			}
 		}
@@ -91,7 +93,8 @@ func (s *Searcher) step(ctx context.Context, space string, batch []search.Stale)
 	var updates []*search.Update
 	err = s.host.View(ctx, space, func(from *search.Source) error {
 		for _, one := range due {
-			if one.Anew = false; from.Spent() {
+			one.Anew = false
+			if from.Spent() {
 				left = append(left, one)
 				continue
 			}
@@ -101,7 +104,8 @@ func (s *Searcher) step(ctx context.Context, space string, batch []search.Stale)
 			} else if err != nil {
 				return err
 			}
-			if updates = append(updates, u); u.More {
+			updates = append(updates, u)
+			if u.More {
 				left = append(left, one)
 			}
 		}

@@ -278,7 +278,8 @@ func setFlag(v reflect.Value, s string) error {
 	}
 	out := reflect.MakeSlice(v.Type(), 0, 0)
 	for part := range strings.SplitSeq(s, ",") {
-		if part = strings.TrimSpace(part); part == "" {
+		part = strings.TrimSpace(part)
+		if part == "" {
 			continue
 		}
 		e := reflect.New(v.Type().Elem()).Elem()

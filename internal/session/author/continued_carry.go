@@ -350,7 +350,8 @@ func (c *carrying) message(op *session.Op, written *session.Put, last string) (s
 		msg.ID = op.Dot.String()
 		there, _, err = c.there(session.ImportedID(msg.ID), written)
 	}
-	if c.ids[old] = msg.ID; err == nil {
+	c.ids[old] = msg.ID
+	if err == nil {
 		err = c.revise(old)
 	}
 	if err != nil || there {

@@ -92,7 +92,8 @@ func (m *mixer) request(r *enginetest.Replica) func(*enginetest.Replica) error {
 				rw.Replaces = append(rw.Replaces, msg.ID)
 			}
 			if m.IntN(3) == 0 && msg.Role != "tool" && msg.Content != nil {
-				if rw.Keep = append(rw.Keep, session.Kept{ID: msg.ID, Before: min(len(rw.Keep), 1)}); byContent {
+				rw.Keep = append(rw.Keep, session.Kept{ID: msg.ID, Before: min(len(rw.Keep), 1)})
+				if byContent {
 					drafts = append(drafts, session.Draft{Role: msg.Role, Content: msg.Content})
 				}
 			}

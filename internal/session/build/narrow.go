@@ -348,7 +348,8 @@ func withBase(r session.Reader, op session.Op) (session.Op, error) {
 			deps = deps.With(vclock.Dot{Origin: dot.Origin, Seq: op.Deps.At(dot.Origin)})
 		}
 	}
-	if deps = deps.Merge(session.Restrict(op.Deps, m.Removals.Orders)); deps.Len() < op.Deps.Len() {
+	deps = deps.Merge(session.Restrict(op.Deps, m.Removals.Orders))
+	if deps.Len() < op.Deps.Len() {
 		op.Deps, op.Base = deps, base.Dot.Seq
 	}
 	return op, nil

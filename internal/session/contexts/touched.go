@@ -156,7 +156,8 @@ func readSpans[T any](t *toucher, kind byte, spans []span, into map[string]T, de
 				return nil
 			}
 			if path < spans[0].from {
-				if over++; over > maxStepsOver {
+				over++
+				if over > maxStepsOver {
 					ended = false
 					break
 				}
@@ -167,7 +168,8 @@ func readSpans[T any](t *toucher, kind byte, spans []span, into map[string]T, de
 			if err != nil {
 				return err
 			}
-			if into[path] = v; alive(v) {
+			into[path] = v
+			if alive(v) {
 				held++
 			}
 		}
@@ -213,7 +215,8 @@ func findAlive[T any](
 		if _, named := o.patch[session.PointerUnescaper.Replace(member)]; named {
 			continue
 		}
-		if looks++; looks > maxLooks {
+		looks++
+		if looks > maxLooks {
 			return false, nil
 		}
 		v, err := session.DecodeAll(e.Key, e.Value, decode)

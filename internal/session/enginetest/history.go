@@ -181,7 +181,8 @@ func (h *History) paged(r *Replica) {
 			h.T.Fatal(err)
 		}
 		forth = append(forth, page...)
-		if q.After = next; next == "" {
+		q.After = next
+		if next == "" {
 			break
 		}
 	}
@@ -191,7 +192,8 @@ func (h *History) paged(r *Replica) {
 			h.T.Fatal(err)
 		}
 		back = append(page, back...)
-		if q.Before = next; next == "" {
+		q.Before = next
+		if next == "" {
 			break
 		}
 	}
@@ -217,7 +219,8 @@ func (h *History) changed(r *Replica, size int) {
 			}
 			seen[c.Dot] = true
 		}
-		if since = next; len(changes) == 0 {
+		since = next
+		if len(changes) == 0 {
 			break
 		}
 	}

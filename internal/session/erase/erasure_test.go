@@ -67,12 +67,14 @@ func TestErasureGoesByWhatAuthorsKnew(t *testing.T) {
 				r.Do(session.ErasureSession, eraseAnn)
 				requests++
 			case step == 1 || step == 2:
-				if r.Do(id, session.OpenSession{Labels: enginetest.User([]string{"ann", "guest"}[step-1])}); step == 2 {
+				r.Do(id, session.OpenSession{Labels: enginetest.User([]string{"ann", "guest"}[step-1])})
+				if step == 2 {
 					r.Do(id, session.PatchLabels{Set: enginetest.User("ann")})
 				}
 				knew[id] = 0
 				for _, err := range erase.LabelErasures(r.Tx, enginetest.Space) {
-					if knew[id]++; err != nil {
+					knew[id]++
+					if err != nil {
 						rt.Fatal(err)
 					}
 				}
@@ -84,7 +86,8 @@ func TestErasureGoesByWhatAuthorsKnew(t *testing.T) {
 		enginetest.SyncAll(rs...)
 		maps.DeleteFunc(knew, func(_ string, n uint64) bool { return n < requests })
 		for _, rebuilt := range append(session.SortedKeys(knew), session.ErasureSession, "") {
-			if judge(core); !slices.Equal(unerased(core), session.SortedKeys(knew)) {
+			judge(core)
+			if !slices.Equal(unerased(core), session.SortedKeys(knew)) {
 				rt.Fatalf("%q stay, want %q", unerased(core), session.SortedKeys(knew))
 			}
 			if err := merge.Rebuild(core.Tx, enginetest.Space, rebuilt); err != nil {
@@ -242,7 +245,8 @@ func TestErasingANameErasesEarlierSessions(t *testing.T) {
 		t.Errorf("with nothing left to erase: %v", err)
 	}
 	enginetest.SyncAll(a, b, c)
-	if wantLeft(a, "anna"); a.Digest("ann") != c.Digest("ann") {
+	wantLeft(a, "anna")
+	if a.Digest("ann") != c.Digest("ann") {
 		t.Error("the digests differ")
 	}
 

@@ -53,7 +53,8 @@ func (q *Everywhere) Store(tx session.Tx, spaces []string, all bool) error {
 		kind := byte(session.DueEverywhere)
 		if !all {
 			ids, err := session.SessionsToCheck(tx, space, q.Label, "", 1)
-			if kind = session.DueArrived; err != nil {
+			kind = session.DueArrived
+			if err != nil {
 				return err
 			} else if len(ids) == 0 {
 				continue

@@ -19,7 +19,8 @@ func labelled(r session.Reader, space string, q *ListQuery, after place, most in
 		return nil, false, err
 	}
 	keepFirst := func() {
-		if slices.SortFunc(list, place.Compare); q.Limit > 0 && len(list) > q.Limit {
+		slices.SortFunc(list, place.Compare)
+		if q.Limit > 0 && len(list) > q.Limit {
 			list = list[:q.Limit+1]
 		}
 	}
@@ -49,7 +50,8 @@ func labelledNames(r session.Reader, space string, hash session.Digest, after st
 		if err != nil {
 			return nil, fmt.Errorf("scan labels: %w", err)
 		}
-		if names = append(names, string(e.Key[len(prefix):])); len(names) == limit {
+		names = append(names, string(e.Key[len(prefix):]))
+		if len(names) == limit {
 			break
 		}
 	}
@@ -102,7 +104,8 @@ func byName(r session.Reader, space, after string) iter.Seq2[place, error] {
 			if m != nil && m.Visible() {
 				continue
 			}
-			if hidden++; hidden != patience || hidden > maxHidden {
+			hidden++
+			if hidden != patience || hidden > maxHidden {
 				continue
 			}
 			patience *= 4

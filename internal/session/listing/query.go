@@ -242,7 +242,8 @@ func (page *listPage) byActivity(after place) iter.Seq2[place, error] {
 		// fromIndex reports whether the index of labels has given the rest of the list.
 		fromIndex := func() bool {
 			list, ok, err := labelled(page.r, page.space, q, after, most)
-			if most *= 4; err != nil {
+			most *= 4
+			if err != nil {
 				yield(place{}, err)
 				return true
 			}
@@ -271,7 +272,8 @@ func (page *listPage) byActivity(after place) iter.Seq2[place, error] {
 					}
 					return
 				}
-				if after = p; q.indexed() && most <= min(4*page.skipped, commonLabel) && fromIndex() {
+				after = p
+				if q.indexed() && most <= min(4*page.skipped, commonLabel) && fromIndex() {
 					return
 				}
 			}

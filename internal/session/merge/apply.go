@@ -456,7 +456,8 @@ func (a *applier) setDeadline(x session.Deadline) error {
 	rest := without(a.Head.Deadlines, func(d session.StoredDeadline) bool { return a.Op.Deps.Covers(d.Dot) })
 	made := a.Op.Made()
 	d := session.StoredDeadline{Dot: a.Op.Dot, Made: made.Wall, After: uint64(x.After / time.Millisecond), Never: x.Never, Trusted: made.Trust == clocksync.Synced}
-	if d.OfKeys = x.OfKeys; x.Lifts || x.Unused > 0 && !a.Op.Deps.Includes(a.before) { // a concurrent write cancels the latter
+	d.OfKeys = x.OfKeys
+	if x.Lifts || x.Unused > 0 && !a.Op.Deps.Includes(a.before) { // a concurrent write cancels the latter
 		a.Head.Deadlines = rest
 		return nil
 	}

@@ -91,7 +91,8 @@ func (a *applier) loadPuts(p *placed) error {
 	if err != nil {
 		return err
 	}
-	if p.id, p.puts = session.MessageID(&shown), []*session.Op{&shown}; a.Head.Order() == session.Chat {
+	p.id, p.puts = session.MessageID(&shown), []*session.Op{&shown}
+	if a.Head.Order() == session.Chat {
 		p.chatKey = p.entry.ChatKey(&shown)
 	}
 	if a.Head.PutAgain {
@@ -162,7 +163,8 @@ func (a *applier) arrange(stem *session.Stem, list []*placed) error {
 	for _, p := range list {
 		if p.place == 0 {
 			named, known := namedParent(p, byID)
-			if p.parent = named; !known || !a.knowsOrders(p.puts[0]) && a.madeByOrder(named, trunk) {
+			p.parent = named
+			if !known || !a.knowsOrders(p.puts[0]) && a.madeByOrder(named, trunk) {
 				p.parent, p.moved = end, true
 			}
 		}
@@ -215,7 +217,8 @@ func (a *applier) findTail(list []*placed) error {
 // namedParent is [applier.place] among loaded messages.
 func namedParent(p *placed, byID map[string]*placed) (parent *placed, known bool) {
 	id := p.put().Parent
-	if parent = byID[id]; id == "" || parent == nil {
+	parent = byID[id]
+	if id == "" || parent == nil {
 		return nil, id == ""
 	}
 	return parent, slices.ContainsFunc(parent.puts, func(put *session.Op) bool {
@@ -290,7 +293,8 @@ func (p *placed) entryInPlace(unread int, caller uint64) session.LogEntry {
 }
 
 func (a *applier) storePlace(p *placed, e session.LogEntry) error {
-	if e.Called = e.Called || len(p.results) > 0; e.Called {
+	e.Called = e.Called || len(p.results) > 0
+	if e.Called {
 		stored, err := session.ResultsAt(a.Tx, a.Op.Space, a.Op.Session, p.slot)
 		if err == nil && !slices.Equal(stored, p.results) {
 			err = a.putResults(p.slot, p.results)

@@ -110,7 +110,8 @@ func (a *applier) erase(x session.Erase) error {
 	m.CoverAll(vclock.Vector{}) // Purge leaves only the head record
 	bare := session.Head{Vector: m.Vector, Firsts: m.Firsts, Slots: m.Slots, Latest: m.Latest, Erased: true}
 	bare.Bucket, bare.ExpiryIndex, bare.OverIndex = m.Bucket, m.ExpiryIndex, m.OverIndex // saveHead removes the index entries
-	if bare.Forgotten = x.Forget; x.Forget {
+	bare.Forgotten = x.Forget
+	if x.Forget {
 		bare.Known, bare.Cleared, bare.Erasing = a.Op.Deps, x.Cleared, x.More
 	}
 	*m = bare
@@ -126,7 +127,8 @@ func (a *applier) erase(x session.Erase) error {
 // own node only: other nodes carry theirs to the next session, see [session.CarryLate].
 func eraseAgain(m *session.Head, x session.Erase, op *session.Op) {
 	m.Erasing = x.Forget && x.More
-	if m.Forgotten = x.Forget; x.Forget {
+	m.Forgotten = x.Forget
+	if x.Forget {
 		deps := op.Deps
 		if m.Cleared && !x.Cleared {
 			deps = ofNode(deps, op.Dot.Origin.Node())

@@ -113,7 +113,8 @@ func (a *applier) putAgain(id string, at session.Location, parent uint64, root b
 	if err := a.putLocated(id, at); err != nil {
 		return err
 	}
-	if a.unsorted = m.HasRemovals(); a.unsorted {
+	a.unsorted = m.HasRemovals()
+	if a.unsorted {
 		return nil
 	}
 	if err := m.LoadLine(a.Tx, space, sessionID); err != nil {
@@ -245,7 +246,8 @@ func (a *applier) change(id string, alter func(*session.StoredEdits)) error {
 		return fmt.Errorf("read edits of message %s: %w", id, err)
 	}
 	live := !e.Redacted
-	if alter(&e); live && e.Redacted {
+	alter(&e)
+	if live && e.Redacted {
 		a.redacted = slot
 	}
 	if err := a.Tx.Put(session.NamedKey(space, sessionID, session.RecEdits, id), e.Append(nil)); err != nil {

@@ -140,7 +140,8 @@ func purgeRest(tx session.Tx, space, sessionID string, m *session.Head, limit in
 		}
 	}
 	notes, err := session.ClearPrefix(tx, session.ScrubPrefix(space, sessionID), limit-n)
-	if n += notes; err != nil || n >= limit {
+	n += notes
+	if err != nil || n >= limit {
 		return n, err
 	}
 	cleared, err := session.ClearPrefixExcept(tx, session.Prefix(space, sessionID), session.HeadKey(space, sessionID), limit-n)

@@ -68,7 +68,8 @@ func (a *applier) shareReplaced() (err error) {
 	}
 	ops := make([]session.Op, len(opens))
 	for i := range opens {
-		if ops[i] = *a.Op; opens[i].Rank.Dot != a.Op.Dot { // the op that is being applied is not stored yet
+		ops[i] = *a.Op
+		if opens[i].Rank.Dot != a.Op.Dot { // the op that is being applied is not stored yet
 			if ops[i], _, err = session.OutlineAt(a.Tx, a.Op.Space, opens[i].Rank.Dot); err != nil {
 				return err
 			}

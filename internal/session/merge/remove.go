@@ -163,7 +163,8 @@ func (a *applier) unlistMessage(p *placed) error {
 // keepRedactions stores the redactions of a message apart from its edits; see [session.Source.Redactions].
 func (a *applier) keepRedactions(id string, more ...vclock.Dot) error {
 	by, err := a.source().Redactions(id)
-	if by = by.Merge(vclock.Of(more...)); err != nil || by.IsEmpty() {
+	by = by.Merge(vclock.Of(more...))
+	if err != nil || by.IsEmpty() {
 		return err
 	}
 	return a.store(session.RecWithdrawn, id, by)
@@ -224,7 +225,8 @@ func (a *applier) replay(from uint64, part func(*session.Op) session.Body) error
 			return err
 		}
 		again := op
-		if again.Body = part(&op); again.Body == nil || op.Fate != session.Intact {
+		again.Body = part(&op)
+		if again.Body == nil || op.Fate != session.Intact {
 			continue
 		}
 		repeats, err := session.RepeatsOf(a.Tx, &op)
@@ -254,10 +256,12 @@ func (a *applier) clear(x *session.Remove, note *session.Scrub) error {
 	if err != nil {
 		return err
 	}
-	if note.From = min(note.From, first); x.Scope == session.AllExpired {
+	note.From = min(note.From, first)
+	if x.Scope == session.AllExpired {
 		note.Before = cleared.Seen
 	}
-	if cleared.Seen = cleared.Seen.Merge(deps); x.Scope != session.AllReplaced {
+	cleared.Seen = cleared.Seen.Merge(deps)
+	if x.Scope != session.AllReplaced {
 		cleared.Reset = cleared.Reset.Merge(deps)
 	}
 	if rank := session.RankOf(a.Op); rank.Compare(m.Removals.LastClear) > 0 {
@@ -343,7 +347,8 @@ func thin[T binaryAppender](a *applier, kind byte, has *bool, decode session.Rec
 		if some && kind != session.RecTool {
 			a.Head.NotePath(name)
 		}
-		if *has = *has || some; !some {
+		*has = *has || some
+		if !some {
 			a.touch(kind, name)
 			err = a.Tx.Delete(a.key(kind, name))
 		} else if !bytes.Equal(v.AppendBinary(nil), all[name].AppendBinary(nil)) {
@@ -457,7 +462,8 @@ func (a *applier) noteRedacted(id string) error {
 
 // firstClaimOf returns the slot of the first claim of a message's calls, or the op's slot if there is none.
 func (a *applier) firstClaimOf(id string) (slot uint64, _ error) {
-	if slot = a.slot; !a.Head.HasTools {
+	slot = a.slot
+	if !a.Head.HasTools {
 		return slot, nil
 	}
 	for e, err := range a.Tx.Scan(a.key(session.RecTool, id+":"), nil, false) {

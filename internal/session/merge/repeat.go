@@ -70,7 +70,8 @@ func CellsOf(body session.Body) (fills, clears []Cell) {
 		}
 		return clears[:len(x.Set)], clears
 	case session.Edit:
-		if fills = []Cell{{session.RecEdits, x.Message, PartContent}}; len(x.Metadata) > 0 {
+		fills = []Cell{{session.RecEdits, x.Message, PartContent}}
+		if len(x.Metadata) > 0 {
 			fills = append(fills, Cell{session.RecEdits, x.Message, PartMetadata})
 		}
 	case session.Transition:
@@ -259,7 +260,8 @@ func (r *repeatMerge) clear(w session.RetriedWrite) error {
 		}
 		var op session.Op
 		var v session.RetriedWrite
-		if op, _, failed = session.OutlineAt(r.Tx, r.Op.Space, dot); failed == nil {
+		op, _, failed = session.OutlineAt(r.Tx, r.Op.Space, dot)
+		if failed == nil {
 			v, failed = r.writeWith(&op)
 		}
 		return failed == nil && w.Follows(v)

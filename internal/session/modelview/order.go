@@ -82,7 +82,8 @@ func (v *modelView) stretch(line []conflict.Segment, parents map[uint64]uint64, 
 		for slot := seg.From; slot <= seg.To; slot++ {
 			asks, message, err := v.asks(slot)
 			if err != nil || message && asks != questions {
-				if seg.To = slot - 1; seg.From <= seg.To {
+				seg.To = slot - 1
+				if seg.From <= seg.To {
 					slots = append(slots, seg)
 				}
 				return slots, err

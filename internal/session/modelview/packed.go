@@ -75,7 +75,8 @@ func (*groupPacker) Pack(b []byte, g *modelGroup) (_ []byte, ok bool) {
 		uint64(u.fileTokens), uint64(u.at), uint64(role), uint64(t.prompt)} {
 		b = binary.AppendUvarint(b, n)
 	}
-	if b = session.PackText(session.PackText(b, t.id), t.parent); t.item {
+	b = session.PackText(session.PackText(b, t.id), t.parent)
+	if t.item {
 		b = session.PackText(session.PackDot(b, t.dot), t.version)
 	}
 	if t.calls != nil {
@@ -108,7 +109,8 @@ func (k *groupPacker) Unpack(b []byte) *modelGroup {
 	}
 	t.parent = k.id(p.Bytes())
 	u.id, u.list, k.next = t.id, all.list[:], t.parent
-	if t.item = flags&packedItem != 0; t.item {
+	t.item = flags&packedItem != 0
+	if t.item {
 		t.dot, t.version = p.Dot(), p.Text()
 	}
 	if flags&packedCalls != 0 {

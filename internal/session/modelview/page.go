@@ -23,10 +23,12 @@ func (v *modelView) page(toEnd bool) (p session.ModelPage, err error) {
 	p.Needed, p.Shortened = v.needed, v.shortened
 	running := map[*readyMessage]bool{}
 	for _, t := range v.lastSaid(units) {
-		if p.Last = cmp.Or(p.Last, t.role); t.calls == nil {
+		p.Last = cmp.Or(p.Last, t.role)
+		if t.calls == nil {
 			continue
 		}
-		if p.Last = modelapi.Tool; toEnd {
+		p.Last = modelapi.Tool
+		if toEnd {
 			p.Open, running[t] = slices.Concat(t.calls.open, p.Open), true
 		}
 	}
@@ -129,7 +131,8 @@ func (v *modelView) step() {
 	keep, dropped, began := len(v.kept), 0, v.kept[len(v.kept)-1].at
 	for i := len(v.kept) - 2; i >= 0; i-- {
 		u, before := v.kept[i], v.kept[i+1]
-		if dropped += before.tokens; dropped > v.q.Step {
+		dropped += before.tokens
+		if dropped > v.q.Step {
 			break
 		}
 		if !u.speaks || before.speaks || u.id == "" {

@@ -169,7 +169,8 @@ func (v *modelView) unitOf(list []modelMessage) (_ *unitBody, err error) {
 		}
 		u.count, u.tokens = u.count+len(messages), u.tokens+t.OriginalTokens(api)
 		u.id = cmp.Or(u.id, views.EdgeOf(messages, true))
-		if u.list[i] = t.ready(); api == "" {
+		u.list[i] = t.ready()
+		if api == "" {
 			u.list[i].messages = append([]session.Message(nil), messages...)
 			continue
 		}

@@ -135,7 +135,8 @@ func (v *modelView) answerStored(before uint64, results []unsavedResult) (repeat
 		if err != nil {
 			return nil, err
 		}
-		if scanned++; len(results) == 0 || scanned > views.MaxCallScan {
+		scanned++
+		if len(results) == 0 || scanned > views.MaxCallScan {
 			break
 		}
 		if !v.line.has(at.Slot) {
@@ -146,7 +147,8 @@ func (v *modelView) answerStored(before uint64, results []unsavedResult) (repeat
 			return nil, err
 		}
 		open := len(results)
-		if results = slices.DeleteFunc(results, func(r unsavedResult) bool { return r.answer(list, again) }); len(results) == open {
+		results = slices.DeleteFunc(results, func(r unsavedResult) bool { return r.answer(list, again) })
+		if len(results) == open {
 			continue
 		}
 		g := &modelGroup{heads: true}

@@ -229,7 +229,8 @@ func (v *modelView) walk(before, after uint64) (err error) {
 			continue // to the message that began the turn
 		}
 		spoke, now, needs = u.speaks, append(now, u), needs.plus(u.extent)
-		if v.next = v.oldest(); v.next != "" && !v.fits(needs) {
+		v.next = v.oldest()
+		if v.next != "" && !v.fits(needs) {
 			return nil
 		}
 		if ends {
@@ -277,7 +278,8 @@ func (v *modelView) nextUnit(held *heldGroups, slot uint64, g *modelGroup, ends 
 // message and its last steps.
 func (v *modelView) overlong(now []unit) bool {
 	if v.gap == "" && v.Allowance.Spent() && v.oldest() == "" {
-		if v.gap = oldestOf(now); v.gap != "" {
+		v.gap = oldestOf(now)
+		if v.gap != "" {
 			v.Allowance = nil // what is read from here on is not kept
 		}
 	}
@@ -498,7 +500,8 @@ func cut(turn []unit, room, asked int) (kept []unit, from unit) {
 	last := keep(steps[:min(1, len(steps))], 1)
 	of := keep(said, asked)
 	last += keep(steps[last:], 0)
-	if from = turn[max(0, last-1)]; last == len(steps) && of > 0 {
+	from = turn[max(0, last-1)]
+	if last == len(steps) && of > 0 {
 		from = said[of-1]
 	}
 	return slices.Concat(steps[:last], said[:of]), from

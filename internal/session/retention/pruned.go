@@ -36,7 +36,8 @@ func FreePruned(tx session.Tx, n session.Replacement, after uint64, limit int) (
 	f := freeing{tx: tx, m: m, left: limit}
 	by, kept, err := f.pruningAt(n)
 	for p.Slot = after; err == nil && kept != "" && p.Slot+1 < n.Slots; p.Slot++ {
-		if p.More = f.left <= 0; p.More {
+		p.More = f.left <= 0
+		if p.More {
 			return p, nil
 		}
 		err = f.prune(n, &p, by.Deps, kept)

@@ -68,7 +68,8 @@ func Scrub(tx session.Tx, space, sessionID string, held vclock.Vector, limit int
 			if err := s.follow(&n, &cause); err != nil {
 				return s.done, fmt.Errorf("empty what op %v has removed in session %s: %w", cause.Dot, sessionID, err)
 			}
-			if s.done.More = n.From <= n.To; s.done.More {
+			s.done.More = n.From <= n.To
+			if s.done.More {
 				return s.done, tx.Put(n.Key(), n.Value())
 			}
 		}
@@ -160,7 +161,8 @@ func (s *scrubbing) fateBy(cause *session.Op, takes func(id string) bool, op *se
 	if x, redacts := cause.Body.(session.Redact); redacts {
 		caused, fate = x.Message == id, session.Blanked
 	} else if x, removes := cause.Body.(session.Remove); removes {
-		if caused = takes(id); caused && x.Scope != session.OnlyMessages && !followsMessage(op) {
+		caused = takes(id)
+		if caused && x.Scope != session.OnlyMessages && !followsMessage(op) {
 			caused, err = session.CoversWrite(s.tx, cause.Deps, op)
 			if !caused && err == nil {
 				caused, err = s.RemovesOnlyCleared(op, cause.Deps)

@@ -107,7 +107,8 @@ func FreeReplaced(tx session.Tx, n session.Replacement, held vclock.Vector, limi
 			keys = append(keys, op.Key)
 		}
 	}
-	if more = slot < last; !more {
+	more = slot < last
+	if !more {
 		if err := n.Drop(tx); err != nil {
 			return nil, false, err
 		}
@@ -162,7 +163,8 @@ func (f *freeing) examine(op *session.Op) error {
 			return err
 		}
 		for _, dot := range dots {
-			if counts[dot]++; counts[dot] == 1 {
+			counts[dot]++
+			if counts[dot] == 1 {
 				replaced = append(replaced, dot)
 			}
 		}

@@ -194,7 +194,8 @@ func closedPrefix(run []runMessage) (n int) {
 			msg.caller != 0 && (msg.caller < run[0].slot || msg.caller > msg.slot) {
 			break
 		}
-		if reach = max(reach, msg.reach); reach == msg.slot {
+		reach = max(reach, msg.reach)
+		if reach == msg.slot {
 			n = i + 1
 		}
 	}

@@ -84,7 +84,8 @@ func editingMornings(t *testing.T, seed uint64, checkpoints bool) (shown string,
 			w.at.Restart(i)
 		}
 		retry, retried := *w, rng.IntN(4) == 0
-		if retry.at = other; retried && other != w.at {
+		retry.at = other
+		if retried && other != w.at {
 			other.PullAll(w.at)
 		}
 		cmd, err := w.edit(rng, func() string { return fmt.Sprint(i, " ") }, fmt.Sprint(i))
@@ -106,7 +107,8 @@ func editingMornings(t *testing.T, seed uint64, checkpoints bool) (shown string,
 	width = first.Do("s", enginetest.Insert("doc", 0, "end")).Ops[0].Deps.Len()
 	edges = append(edges, enginetest.NewReplica(t, "late"))
 	for _, r := range edges[1:] {
-		if r.PullAll(first); r.Text("s", "doc") != first.Text("s", "doc") {
+		r.PullAll(first)
+		if r.Text("s", "doc") != first.Text("s", "doc") {
 			t.Errorf("seed %d: the text differs at %s", seed, r.Origin)
 		}
 	}

@@ -120,7 +120,8 @@ func putTextHead(tx session.Tx, k textKey, h textHead) error {
 	for _, n := range []uint64{h.Ops, h.Saved, h.bytes} {
 		b = binary.AppendUvarint(b, n)
 	}
-	if b = append(b, h.chain[:]...); h.cleared+h.drops > 0 {
+	b = append(b, h.chain[:]...)
+	if h.cleared+h.drops > 0 {
 		b = binary.AppendUvarint(binary.AppendUvarint(b, h.cleared), h.drops)
 	}
 	if err := tx.Put(k.Head(), b); err != nil {

@@ -58,7 +58,8 @@ func (o *openedText) Store(tx session.Tx, h textHead) (textHead, error) {
 // loadText reads the saved document, or gives one without ops.
 func loadText(r session.Reader, k textKey, h textHead) (*openedText, error) {
 	o := newOpenedText(k)
-	if o.drops = h.drops; h.Saved == 0 {
+	o.drops = h.drops
+	if h.Saved == 0 {
 		return o, nil
 	}
 	key := k.Saved()
@@ -70,7 +71,8 @@ func loadText(r session.Reader, k textKey, h textHead) (*openedText, error) {
 	if p.Byte() != savedTextVersion {
 		p.Fail()
 	}
-	if o.ops = p.Uint(); o.ops != h.Saved {
+	o.ops = p.Uint()
+	if o.ops != h.Saved {
 		p.Fail()
 	}
 	copy(o.chain[:], p.Take(uint64(len(o.chain))))
@@ -87,7 +89,8 @@ func loadText(r session.Reader, k textKey, h textHead) (*openedText, error) {
 		o.conflicts = append(o.conflicts, p.Dot())
 	}
 	history := p.Rest
-	if p.Rest = nil; p.Err == nil {
+	p.Rest = nil
+	if p.Err == nil {
 		if o.Doc, err = shownDoc(r, k, h, history); err != nil {
 			return nil, err
 		}

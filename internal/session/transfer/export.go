@@ -66,7 +66,8 @@ func CopyOf(r session.Reader, space, sessionID, after string, limit int) (sessio
 		part.Messages = append(part.Messages, one)
 		draft := DraftOf(&one.Message)
 		put := session.PutOfDraft(&draft, "")
-		if size += session.PutSize(&put); size > copyBytes && i < len(page)-1 {
+		size += session.PutSize(&put)
+		if size > copyBytes && i < len(page)-1 {
 			part.Next = page[i].ID
 			break
 		}
@@ -187,7 +188,8 @@ func (c *copying) copied(op *session.Op, msg session.Message) (session.CopiedMes
 		rec.Epoch = &put.Epoch
 	}
 	if put.Role == session.RoleTool {
-		if rec.Call = "-"; put.CallOf != "" {
+		rec.Call = "-"
+		if put.CallOf != "" {
 			rec.Call = session.CallName(OriginalID(put.CallOf), put.CallIndex)
 		}
 	}

@@ -51,7 +51,8 @@ func (c *copying) deadlines() error {
 		if err != nil {
 			return err
 		}
-		if s.change.Expiry, s.change.OfKeys = session.NeverExpires, d.OfKeys; !d.Never {
+		s.change.Expiry, s.change.OfKeys = session.NeverExpires, d.OfKeys
+		if !d.Never {
 			s.change.Expiry = (time.Duration(d.After) * time.Millisecond).String()
 		}
 	}
@@ -199,7 +200,8 @@ func (c *copying) puts() error {
 			}
 			change := session.CopiedChange{Said: session.SaidBy(&op), Again: &copied}
 			alike := slices.ContainsFunc(told, func(before session.Op) bool { return putBy(&change, &before, e.Redacted) })
-			if told = append(told, op); alike || len(told) == 1 { // the first one is the winner
+			told = append(told, op)
+			if alike || len(told) == 1 { // the first one is the winner
 				continue
 			}
 			if first := views.MessageOf(&told[0]); !e.Redacted && SameJSON(first.Content, again.Content) && SameJSON(first.Metadata, again.Metadata) {

@@ -61,7 +61,8 @@ var errMany = errors.New("session: many records")
 func (b *Bounded) Scan(prefix, from []byte, reverse bool) iter.Seq2[session.Entry, error] {
 	return func(yield func(session.Entry, error) bool) {
 		for e, err := range b.Reader.Scan(prefix, from, reverse) {
-			if b.left--; b.left < 0 && err == nil {
+			b.left--
+			if b.left < 0 && err == nil {
 				e, err = session.Entry{}, errMany
 			}
 			if !yield(e, err) || err != nil {

@@ -48,7 +48,8 @@ func FilesNamed(r session.Reader, space, sessionID string) (named map[string]boo
 				named[id] = true
 			}
 		}
-		if after = next; next == "" {
+		after = next
+		if next == "" {
 			return named, false, nil
 		}
 	}

@@ -183,7 +183,8 @@ func (p *Page) add(src *session.Source) (err error) {
 		if w.Reasons == nil || since.Before(w.Since) {
 			w.Since = since
 		}
-		if total.Count++; total.Oldest == nil || since.Before(*total.Oldest) {
+		total.Count++
+		if total.Oldest == nil || since.Before(*total.Oldest) {
 			total.Oldest = &since
 		}
 		w.Reasons, p.Totals[reason] = append(w.Reasons, reason), total

@@ -125,7 +125,8 @@ func (c *counting) Get(key []byte) ([]byte, error) {
 func (c *counting) Scan(prefix, from []byte, reverse bool) iter.Seq2[session.Entry, error] {
 	return func(yield func(session.Entry, error) bool) {
 		for e, err := range c.Reader.Scan(prefix, from, reverse) {
-			if c.records++; !yield(e, err) {
+			c.records++
+			if !yield(e, err) {
 				return
 			}
 		}
@@ -181,7 +182,8 @@ func TestOtherSessionsCostNothing(t *testing.T) {
 		for i := range sessions {
 			id := fmt.Sprint("s", i)
 			r.Tx.Keys = nil // one sort at the end is faster
-			if wait(r, id); i%(sessions/waiters) != 0 {
+			wait(r, id)
+			if i%(sessions/waiters) != 0 {
 				r.Do(id, session.PatchLabels{Remove: []string{"waiting.failed"}})
 			}
 		}

@@ -59,7 +59,8 @@ func (d *doubles) step(r session.Reader) error {
 		if origin, twice := d.seen[sum]; !twice {
 			d.seen[sum] = m.Origin
 		} else if origin != m.Origin {
-			if d.count++; d.count == 1 {
+			d.count++
+			if d.count == 1 {
 				d.first = fmt.Sprintf("%s of session %s in space %s", m.ID, id, space)
 			}
 		}

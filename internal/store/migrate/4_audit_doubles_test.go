@@ -21,7 +21,8 @@ func TestAuditFindsDoubledMessages(t *testing.T) {
 	say("till~a", 2000)
 	say("till~b", 2001) // said again
 	say("desk~a", 2000) // by somebody else
-	if s.update(resetMarkers); s.audit() != "[]" {
+	s.update(resetMarkers)
+	if s.audit() != "[]" {
 		t.Error("a sound store is reported")
 	}
 	say("till~c", 2000)

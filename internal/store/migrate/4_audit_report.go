@@ -67,7 +67,8 @@ func (a *auditor) step(r session.Reader) error {
 		a.first = protocol.FeedSeq{Feed: a.feeds[0], Seq: found[0]}
 	}
 	a.count += len(found)
-	if a.next = next; next == 0 {
+	a.next = next
+	if next == 0 {
 		a.feeds, a.next = a.feeds[1:], 1
 	}
 	return nil

@@ -42,7 +42,8 @@ func findResurrected(r session.Reader, space string, from []byte) (found []suspe
 		if err != nil {
 			return nil, nil, err
 		}
-		if count++; count > readMax {
+		count++
+		if count > readMax {
 			next = e.Key
 			break
 		}

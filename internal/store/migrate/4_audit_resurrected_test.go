@@ -75,7 +75,8 @@ func (s *purgedStore) records() map[string]string {
 			if err != nil {
 				return err
 			}
-			if all[string(e.Key)] = string(e.Value); strings.HasPrefix(string(e.Key), "q/") {
+			all[string(e.Key)] = string(e.Value)
+			if strings.HasPrefix(string(e.Key), "q/") {
 				all[string(e.Key)] = "" // the note for the next compaction counts the purges
 			}
 		}

@@ -26,7 +26,8 @@ func TestAuditFindsMisrankedConflicts(t *testing.T) {
 	set("bar~a", 3000, clocksync.Synced, "/x")
 	newer := set("yard~a", 4000, clocksync.Synced, "/y", older)
 	set("van~a", 5000, clocksync.Unsynced, "/x", older) // loses rightly
-	if s.update(resetMarkers); s.audit() != "[]" {
+	s.update(resetMarkers)
+	if s.audit() != "[]" {
 		t.Error("a sound store is reported")
 	}
 	set("till~a", 5000, clocksync.Unsynced, "/x", older, newer)

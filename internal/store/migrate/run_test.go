@@ -26,7 +26,8 @@ func (r *rig) start(l list, foreign bool, wantRan, wantRecorded string) error {
 	l, r.ran = slices.Clone(l), nil
 	for i, m := range l {
 		run := func(do func() error) error {
-			if r.ran = append(r.ran, m.number); r.fail[m.number] != nil {
+			r.ran = append(r.ran, m.number)
+			if r.fail[m.number] != nil {
 				return r.fail[m.number]
 			}
 			return do()
@@ -100,7 +101,8 @@ func TestMigrationsRunOnce(t *testing.T) {
 	t.Parallel()
 	r := migrated(t)
 	before := r.mem.Commits()
-	if r.mustStart(later, false, "[]", everything); r.mem.Commits() != before {
+	r.mustStart(later, false, "[]", everything)
+	if r.mem.Commits() != before {
 		t.Error("a start with nothing to migrate has written")
 	}
 	for _, marker := range []string{"n/names", "n/labels"} {

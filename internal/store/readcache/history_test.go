@@ -166,7 +166,8 @@ func (h *history) putTwice(s *site) bool {
 	id := fmt.Sprint("twice_", h.count)
 	for _, at := range []*site{h.other(s), s} {
 		list := h.drafts(at)
-		if list[0].ID = id; at.try(session.Append{Messages: list}) == nil {
+		list[0].ID = id
+		if at.try(session.Append{Messages: list}) == nil {
 			return false
 		}
 	}

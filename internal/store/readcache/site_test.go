@@ -216,7 +216,8 @@ func draftOf(line string) (d session.Draft) {
 			more.Raw(name, value)
 		}
 	}
-	if d.More = more.JSON(); string(d.More) == "{}" {
+	d.More = more.JSON()
+	if string(d.More) == "{}" {
 		d.More = nil
 	}
 	if d.Role == "" {

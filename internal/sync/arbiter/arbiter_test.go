@@ -59,7 +59,8 @@ func TestArbiter(t *testing.T) {
 		var failed error
 		ask := protocol.ClaimAsk{Node: "edge-1", Space: syncfixture.Space, Session: "a", Key: c.key, By: "second"}
 		arbiter.Arbiter{Host: &c.host, Node: "core-1"}.Decide(ask, func(answer *protocol.ClaimTold, err error) {
-			if failed = err; answer != nil {
+			failed = err
+			if answer != nil {
 				told = *answer
 			}
 		})

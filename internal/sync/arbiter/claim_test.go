@@ -43,7 +43,8 @@ func (a *asker) step(s *slot) {
 		a.seen, a.looked = *s, true
 	default:
 		take, told := arbiter.JudgeSlot(a.ask, a.seen.held, a.over)
-		if a.looked = false; !take {
+		a.looked = false
+		if !take {
 			a.told = told
 		} else if s.put(a.ask, a.seen.seq) {
 			a.told = &protocol.ClaimTold{Outcome: protocol.ClaimWon}
@@ -67,7 +68,8 @@ func TestOneExecutorGetsTheSlot(t *testing.T) {
 			for open := len(all); open > 0; {
 				a := rapid.SampledFrom(all).Draw(rt, "next")
 				before := a.told
-				if a.step(&s); before == nil && a.told != nil {
+				a.step(&s)
+				if before == nil && a.told != nil {
 					open--
 				}
 			}

@@ -226,7 +226,8 @@ func (l *lister) causes(op *session.Op) (lacks, stored bool, err error) {
 			continue
 		}
 		head, err := replica.HeadOf(l.r, protocol.Feed{Space: l.space, Origin: origin})
-		if lacks = true; err != nil || head.Seq > l.through(origin) {
+		lacks = true
+		if err != nil || head.Seq > l.through(origin) {
 			return true, err == nil, err
 		}
 	}

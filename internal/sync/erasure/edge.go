@@ -46,7 +46,8 @@ func (e *Edge) Hear(note []byte, here bool) (ask bool, err error) {
 	if n.At != len(e.pieces) || n.At > MaxStatementBytes {
 		e.pieces = nil
 	}
-	if e.pieces = append(e.pieces, n.Piece...); n.More {
+	e.pieces = append(e.pieces, n.Piece...)
+	if n.More {
 		return false, nil
 	}
 	if SumOf(e.pieces) == n.Sum {

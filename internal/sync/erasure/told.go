@@ -135,7 +135,8 @@ func (t Told) Page(after string) Told {
 	for len(t.Nodes) > 0 && t.Nodes[0].Name <= after {
 		t.Nodes = t.Nodes[1:]
 	}
-	if t.More = len(t.Nodes) > pageNodes; t.More {
+	t.More = len(t.Nodes) > pageNodes
+	if t.More {
 		t.Nodes = t.Nodes[:pageNodes]
 	}
 	return t

@@ -52,7 +52,8 @@ func (k *CheckpointCache) First(r session.Reader, space string, ids ...session.C
 		if err != nil {
 			return c, nil, fmt.Errorf("checkpoint of %s: %w", space, err)
 		}
-		if damage = cmp.Or(damage, bad); bad == nil {
+		damage = cmp.Or(damage, bad)
+		if bad == nil {
 			return k.keep(space, joined(id, parts)), damage, nil
 		}
 	}
@@ -60,7 +61,8 @@ func (k *CheckpointCache) First(r session.Reader, space string, ids ...session.C
 }
 
 func (k *CheckpointCache) keep(space string, c protocol.Checkpoint) protocol.Checkpoint {
-	if k.heads += len(c.Heads); k.read == nil || k.heads > checkpointHeadsKept {
+	k.heads += len(c.Heads)
+	if k.read == nil || k.heads > checkpointHeadsKept {
 		k.read, k.heads = make(map[checkpointName]protocol.Checkpoint), len(c.Heads)
 	}
 	k.read[checkpointName{space, c.ID}] = c

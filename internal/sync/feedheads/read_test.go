@@ -41,7 +41,8 @@ func TestEdgeStart(t *testing.T) {
 		}
 		gone := protocol.Feed{Space: syncfixture.Space, Origin: "edge-9~x"}
 		heads, _, _, err := feedheads.EdgeHeads(r, []protocol.Feed{gone, p.Feed()})
-		if want[0].Released, want[0].Began = 0, 0; err != nil || !reflect.DeepEqual(heads, want[:1]) {
+		want[0].Released, want[0].Began = 0, 0
+		if err != nil || !reflect.DeepEqual(heads, want[:1]) {
 			t.Errorf("EdgeHeads = %+v, %v, want %+v", heads, err, want[:1])
 		}
 		return nil

@@ -243,7 +243,8 @@ func (g *Guests) Released(r protocol.FeedSeq) {
 }
 
 func (g *Guests) settle(f protocol.Feed, o outbox) {
-	if g.sent[f] = o; o.head <= o.released {
+	g.sent[f] = o
+	if o.head <= o.released {
 		delete(g.sent, f)
 	}
 }
@@ -331,7 +332,8 @@ func (g *Guests) look(at protocol.Instant) (news bool) {
 			continue
 		}
 		news = true
-		if t.current = now; now && !t.settled {
+		t.current = now
+		if now && !t.settled {
 			t.settled, t.since = true, at
 		} else if !now {
 			t.last = max(at, 1)
@@ -346,7 +348,8 @@ func (g *Guests) Turn(at protocol.Instant) (*protocol.Carry, protocol.Instant) {
 	wake, owed := protocol.Instant(0), g.adopt(at)
 	for name, t := range g.list { // in any order: each for itself
 		if due := g.due(t); t.users == 0 && !t.leaves && !owed[name] {
-			if t.leaves = at >= due; !t.leaves && (wake == 0 || due < wake) {
+			t.leaves = at >= due
+			if !t.leaves && (wake == 0 || due < wake) {
 				wake = due
 			}
 		}

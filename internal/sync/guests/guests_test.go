@@ -40,7 +40,8 @@ func (i *inn) wall() uint64 { return innWall + uint64(time.Duration(i.at).Millis
 func (i *inn) turn() {
 	for {
 		c, wake := i.g.Turn(i.at)
-		if i.wake = wake; c == nil {
+		i.wake = wake
+		if c == nil {
 			return
 		}
 		i.carries = c.Spaces
@@ -82,7 +83,8 @@ func (i *inn) pass(d time.Duration) {
 func (i *inn) want(doing, space string, want guests.Standing) {
 	i.t.Helper()
 	got := i.g.Standing(i.at, i.wall(), space)
-	if got.Coming = 0; got != want {
+	got.Coming = 0
+	if got != want {
 		i.t.Errorf("%s: Standing(%s) = %+v, want %+v", doing, space, got, want)
 	}
 }
@@ -211,7 +213,8 @@ func TestGuestStaysUntilAllIsSent(t *testing.T) {
 	}
 	i.g.Told(i.at, protocol.Replaced{Feed: wrote.Feed, Head: protocol.Head{Seq: 2}})
 	i.g.Told(i.at, protocol.Persisted{Feed: protocol.Feed{Space: "pier", Origin: "edge-1~a"}, Head: protocol.Head{Seq: 2}, Released: 2})
-	if i.turn(); len(i.carries) != 1 {
+	i.turn()
+	if len(i.carries) != 1 {
 		t.Errorf("the machine carries %q, want nothing for what was sent", i.carries)
 	}
 }
@@ -350,7 +353,8 @@ func TestEmptyGuestsGoFirst(t *testing.T) {
 	i.enter("typo")
 	i.grant()
 	i.leave("typo")
-	if i.pass(guests.GuestStay); i.g.Carries("typo") || !i.g.Carries("s0") {
+	i.pass(guests.GuestStay)
+	if i.g.Carries("typo") || !i.g.Carries("s0") {
 		t.Errorf("after a while typo is carried: %v, s0: %v, want s0", i.g.Carries("typo"), i.g.Carries("s0"))
 	}
 }

@@ -229,7 +229,8 @@ func (n *Messages) Lacks(r session.Reader, ask protocol.Attach, wrote []string) 
 		if err != nil {
 			return nil, nil, fmt.Errorf("read what %s lacks of %s: %w", ask.Node, s.Space, err)
 		}
-		if damage = cmp.Or(damage, bad); len(got) > 0 {
+		damage = cmp.Or(damage, bad)
+		if len(got) > 0 {
 			return got, damage, nil
 		}
 	}
@@ -250,7 +251,8 @@ func (n *Messages) lacks(r session.Reader, s protocol.SpaceHeads, writes vclock.
 		stands, ours, err := n.standingOf(r, s.Space, theirs)
 		n.contest(protocol.Feed{Space: s.Space, Origin: theirs.Origin}, stands)
 		bad, err := storeread.SplitDamage(err)
-		if damage = cmp.Or(damage, bad); err != nil || stands == otherBranch {
+		damage = cmp.Or(damage, bad)
+		if err != nil || stands == otherBranch {
 			return nil, damage, err
 		}
 		unsure = unsure || stands == mayBeOtherBranch

@@ -177,7 +177,8 @@ func TestFailedReissueKeepsTheOrigin(t *testing.T) {
 		_, err := origins.Reissue(tx, p.Rep, p.Moment(), p.ID, old, 1, syncfixture.Nowhere)
 		return err
 	})
-	if p.Must("t", session.OpenSession{}); !errors.Is(err, session.ErrCorrupt) || p.Rep.Origin() != now {
+	p.Must("t", session.OpenSession{})
+	if !errors.Is(err, session.ErrCorrupt) || p.Rep.Origin() != now {
 		t.Errorf("Reissue: %v, then it writes under %s, want ErrCorrupt and %s", err, p.Rep.Origin(), now)
 	}
 }
@@ -212,7 +213,8 @@ func TestFailedCommitKeepsTheOrigin(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			if p.Must("s", syncfixture.Say("after")); p.Feed() != known || p.Head(known).Seq != 4 {
+			p.Must("s", syncfixture.Say("after"))
+			if p.Feed() != known || p.Head(known).Seq != 4 {
 				t.Errorf("it writes under %s, and %s has %d ops, want 4 there", p.Rep.Origin(), known.Origin, p.Head(known).Seq)
 			}
 		})
@@ -250,7 +252,8 @@ func TestReissueAfterARestore(t *testing.T) {
 		t.Errorf("Inputs = %+v, want %+v", got, want)
 	}
 	lost := p.Rep.Origin()
-	if done = reissue(protocol.Feed{Space: "other", Origin: lost}, 0); done.Origin == lost || done.Grown.Seq != 0 {
+	done = reissue(protocol.Feed{Space: "other", Origin: lost}, 0)
+	if done.Origin == lost || done.Grown.Seq != 0 {
 		t.Errorf("Reissue of a feed that is gone = %+v, want another origin than %s", done, lost)
 	}
 }

@@ -76,7 +76,8 @@ func SpaceOfKey(key []byte) []byte {
 	case 'R', 'v', 'x': // indexes by time
 		at += 8 + 1
 	case 'z':
-		if at = len(framesPrefix); !bytes.HasPrefix(key, []byte(framesPrefix)) {
+		at = len(framesPrefix)
+		if !bytes.HasPrefix(key, []byte(framesPrefix)) {
 			return nil
 		}
 	}

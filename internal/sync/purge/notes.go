@@ -154,7 +154,8 @@ func ListNotes(r session.Reader, limit int) (notes []Note, err error) {
 		} else if full {
 			continue
 		}
-		if notes = append(notes, note); len(notes) == limit {
+		notes = append(notes, note)
+		if len(notes) == limit {
 			break
 		}
 	}

@@ -178,7 +178,8 @@ func (n *Node) followMap() {
 
 func (n *Node) endLinks() {
 	for _, p := range n.peers {
-		if p.receiver = nil; p.sender != nil {
+		p.receiver = nil
+		if p.sender != nil {
 			p.sender.end()
 		}
 	}

@@ -177,7 +177,8 @@ func (n *Node) checkWaits(space string) {
 }
 
 func (n *Node) dropEnded(space string) {
-	if n.waits[space] = slices.DeleteFunc(n.waits[space], func(w *wait) bool { return w.then == nil }); len(n.waits[space]) == 0 {
+	n.waits[space] = slices.DeleteFunc(n.waits[space], func(w *wait) bool { return w.then == nil })
+	if len(n.waits[space]) == 0 {
 		delete(n.waits, space)
 	}
 }
@@ -191,7 +192,8 @@ func (n *Node) Remote(ask writes.RemoteAsk, then func(fallback string)) {
 		then(writes.OneRegion)
 		return
 	}
-	if partners = slices.DeleteFunc(partners, func(name string) bool { return !n.reaches(n.peer(name)) }); len(partners) == 0 {
+	partners = slices.DeleteFunc(partners, func(name string) bool { return !n.reaches(n.peer(name)) })
+	if len(partners) == 0 {
 		then(writes.RegionAway)
 		return
 	}
@@ -207,7 +209,10 @@ func (n *Node) Remote(ask writes.RemoteAsk, then func(fallback string)) {
 		n.ask(name, question{Space: ask.Space, Shows: &ask}, ask.Patience(), func(a answer) {
 			if a.Yes {
 				n.await(ask.Space, &ask, true, first.end)
-			} else if open--; open == 0 {
+				return
+			}
+			open--
+			if open == 0 {
 				first.end(false)
 			}
 		})
@@ -275,7 +280,8 @@ func (n *Node) Forgettable(due []session.Over, then func([]session.Over)) {
 	var picked []session.Over
 	open := len(due) + 1
 	done := func() {
-		if open--; open == 0 {
+		open--
+		if open == 0 {
 			then(picked)
 		}
 	}

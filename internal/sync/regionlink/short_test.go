@@ -273,7 +273,8 @@ func TestReconnectDoesNotGrowWithAge(t *testing.T) {
 	d, feeds := newDisk(t), 0
 	for _, age := range []int{100, 2000} {
 		for ; feeds < age; feeds++ {
-			if d.start(feeds, feeds+1); feeds%4 == 0 {
+			d.start(feeds, feeds+1)
+			if feeds%4 == 0 {
 				d.checkpoint("eu-1~aaaaaaaa")
 			}
 		}

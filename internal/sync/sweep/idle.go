@@ -92,7 +92,8 @@ func (i *Idle) due(r session.Reader, at protocol.Instant, now replica.Now, dispu
 	if err != nil {
 		return nil, err
 	}
-	if i.after = (session.Due{}); i.Limits.Note(limits.SweepBatch, len(list) == SweepBatch) {
+	i.after = (session.Due{})
+	if i.Limits.Note(limits.SweepBatch, len(list) == SweepBatch) {
 		i.after = list[len(list)-1]
 	}
 	systemCutoff := SweepCutoff(cutoff, max(dispute, 0))

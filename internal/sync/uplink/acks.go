@@ -99,7 +99,8 @@ func (u *Uplink) noteAcks(in protocol.EdgeInput, out *protocol.EdgeOutput) {
 		u.unproven.from = ""
 	}
 	for _, a := range out.Unacked {
-		if u.host.Unacked(a); u.unproven != nil && u.unproven.seqs[a.Feed] > a.Seq {
+		u.host.Unacked(a)
+		if u.unproven != nil && u.unproven.seqs[a.Feed] > a.Seq {
 			u.unproven.Note(a)
 		}
 	}
@@ -273,7 +274,8 @@ func (u *Uplink) Stored(space string, d vclock.Dot) bool {
 	if s.heads == nil {
 		s.heads, s.wanted = map[protocol.Feed]map[string]vclock.Seq{}, map[protocol.Feed]bool{}
 	}
-	if s.wanted[f] = true; s.heads[f] == nil {
+	s.wanted[f] = true
+	if s.heads[f] == nil {
 		s.heads[f] = map[string]vclock.Seq{}
 	}
 	return false

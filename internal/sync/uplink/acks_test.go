@@ -56,7 +56,8 @@ func TestStoredAfterAStoreWasReplaced(t *testing.T) {
 	if !stored() {
 		t.Fatal("not stored after the receipts of two stores")
 	}
-	if u.stores.note(protocol.Wake{}, []protocol.Fact{protocol.StoreReplaced{Store: "core-2"}}); stored() {
+	u.stores.note(protocol.Wake{}, []protocol.Fact{protocol.StoreReplaced{Store: "core-2"}})
+	if stored() {
 		t.Error("stored although one of the two stores was replaced")
 	}
 }
@@ -82,7 +83,8 @@ func TestNoLevelCoreBeforeTheAttach(t *testing.T) {
 	u := Uplink{host: h}
 	step := func(in protocol.EdgeInput, out protocol.EdgeOutput, want bool) {
 		t.Helper()
-		if u.noteAcks(in, &out); h.acks.HoldsAll("edge-1", syncfixture.Space, vclock.Of(write, cause)) != want {
+		u.noteAcks(in, &out)
+		if h.acks.HoldsAll("edge-1", syncfixture.Space, vclock.Of(write, cause)) != want {
 			t.Errorf("level core: %v, want %v", !want, want)
 		}
 	}

@@ -26,12 +26,14 @@ func TestCutOffWhileRefilled(t *testing.T) {
 		e := newNewcomer(t)
 		begin(e)
 		e.attach(2)
-		if e.cut(); !e.u.Availability.MayLack(syncfixture.Space, "x") || e.u.Availability.MayLack("other", "x") {
+		e.cut()
+		if !e.u.Availability.MayLack(syncfixture.Space, "x") || e.u.Availability.MayLack("other", "x") {
 			t.Errorf("%s: cut off, it may lack %v here and %v in another space, want true and false",
 				name, e.u.Availability.MayLack(syncfixture.Space, "x"), e.u.Availability.MayLack("other", "x"))
 		}
 		e.u.Tick()
-		if e.start(); !e.u.Availability.MayLack(syncfixture.Space, "x") {
+		e.start()
+		if !e.u.Availability.MayLack(syncfixture.Space, "x") {
 			t.Errorf("%s: after a restart it lacks nothing", name)
 		}
 		e.attach(2)
@@ -39,7 +41,8 @@ func TestCutOffWhileRefilled(t *testing.T) {
 		e.cut()
 		e.u.Tick()
 		before := e.u.Availability.MayLack(syncfixture.Space, "x")
-		if e.start(); before || e.u.Availability.MayLack(syncfixture.Space, "x") {
+		e.start()
+		if before || e.u.Availability.MayLack(syncfixture.Space, "x") {
 			t.Errorf("%s: with everything it may lack %v, and %v after a restart", name, before, e.u.Availability.MayLack(syncfixture.Space, "x"))
 		}
 	}
@@ -53,7 +56,8 @@ func TestCutOffWithLittleLacking(t *testing.T) {
 	e.start()
 	e.attach(2)
 	attached := e.u.Availability.MayLack(syncfixture.Space, "x")
-	if e.cut(); !attached || e.u.Availability.MayLack(syncfixture.Space, "x") {
+	e.cut()
+	if !attached || e.u.Availability.MayLack(syncfixture.Space, "x") {
 		t.Errorf("it may lack %v while attached and %v when cut off, want true and false", attached, e.u.Availability.MayLack(syncfixture.Space, "x"))
 	}
 }
@@ -64,7 +68,8 @@ func TestAnswerThatCannotBeTaken(t *testing.T) {
 	e := newNewcomer(t)
 	e.visit("s")
 	e.u.state = stateRewriting
-	if e.answer(nil); e.set.Of(syncfixture.Space, "s") != nil || !e.u.Availability.MayLack(syncfixture.Space, "s") {
+	e.answer(nil)
+	if e.set.Of(syncfixture.Space, "s") != nil || !e.u.Availability.MayLack(syncfixture.Space, "s") {
 		t.Errorf("shown %v, may be lacking %v; want false and true", e.set.Of(syncfixture.Space, "s") != nil, e.u.Availability.MayLack(syncfixture.Space, "s"))
 	}
 }

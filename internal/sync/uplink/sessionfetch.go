@@ -155,7 +155,8 @@ func (f *sessionFetcher) answered(q *query, answer []byte, err error) {
 		return
 	}
 	if level := f.known(q) == nil && len(told.Ops) == 0; level || f.avail.loop.is(stateRewriting) {
-		if f.end(q, aheadEvery); level && told.Whole { // else the session is erased, and the erasure is still to come
+		f.end(q, aheadEvery)
+		if level && told.Whole { // else the session is erased, and the erasure is still to come
 			f.level[q.topic] = true
 		}
 		return
@@ -186,7 +187,8 @@ func (f *sessionFetcher) take(q *query, told protocol.SessionOps) (one *ahead.Se
 	if f.set.Of(q.space, q.id) == nil {
 		most = f.set.Room()
 	}
-	if one = f.known(q); one == nil {
+	one = f.known(q)
+	if one == nil {
 		one = ahead.New(q.space, q.id)
 	}
 	node := f.avail.cfg.Machine.Node
@@ -260,7 +262,8 @@ func (f *sessionFetcher) catchUp(t topic) error {
 	stored := false
 	err := f.avail.host.View(func(r session.Reader) error {
 		v, err := session.Vector(r, t.space, t.id)
-		if stored = v.Includes(one.Vector()); err == nil && !stored {
+		stored = v.Includes(one.Vector())
+		if err == nil && !stored {
 			one, err = one.CatchUp(r, f.avail.cfg.Machine.Node, ahead.MaxAllBytes)
 		}
 		return err

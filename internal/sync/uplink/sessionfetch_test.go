@@ -95,7 +95,8 @@ func (e *newcomer) visit(id string) *error {
 func (e *newcomer) fetch() {
 	e.T.Helper()
 	served := e.visit("s")
-	if e.answer(nil); *served != nil || e.set.Of(syncfixture.Space, "s") == nil {
+	e.answer(nil)
+	if *served != nil || e.set.Of(syncfixture.Space, "s") == nil {
 		e.T.Fatalf("the session is not here: %v", *served)
 	}
 }
@@ -147,7 +148,8 @@ func TestSessionComesAhead(t *testing.T) {
 	if *first != errWaits || *second != errWaits || len(e.asked) != 1 {
 		t.Fatalf("got %v, %v and %d questions; want two requests that wait for one", *first, *second, len(e.asked))
 	}
-	if e.answer(nil); *first != nil || *second != nil || !e.u.Availability.Behind(syncfixture.Space) || e.u.Availability.Complete() {
+	e.answer(nil)
+	if *first != nil || *second != nil || !e.u.Availability.Behind(syncfixture.Space) || e.u.Availability.Complete() {
 		t.Fatalf("got %v, %v, behind %v; want both served while the space is on its way", *first, *second, e.u.Availability.Behind(syncfixture.Space))
 	}
 	e.say("from the edge")
@@ -160,7 +162,8 @@ func TestSessionComesAhead(t *testing.T) {
 	e.deliver(1)
 	e.shows("hello", "from the edge", "later")
 	e.deliver(3)
-	if e.u.Tick(); e.set != nil || e.u.Availability.Behind(syncfixture.Space) || !e.u.Availability.Complete() {
+	e.u.Tick()
+	if e.set != nil || e.u.Availability.Behind(syncfixture.Space) || !e.u.Availability.Complete() {
 		t.Errorf("sessions %v are still ahead, behind %v, complete %v", e.set.All(), e.u.Availability.Behind(syncfixture.Space), e.u.Availability.Complete())
 	}
 	e.shows("hello", "from the edge", "later")
@@ -178,7 +181,8 @@ func TestLittleIsLacking(t *testing.T) {
 		t.Fatalf("got %v and %v after %d questions, want that the unknown session waits, after none", *unknown, *known, len(e.asked))
 	}
 	e.Pass(2 * aheadWait)
-	if e.answer(nil); *unknown != nil || *e.visit("mine") != nil || len(e.asked) > 0 {
+	e.answer(nil)
+	if *unknown != nil || *e.visit("mine") != nil || len(e.asked) > 0 {
 		t.Errorf("got %v and %d more questions, want the session and none", *unknown, len(e.asked))
 	}
 	e.shows("hello")
@@ -205,10 +209,12 @@ func TestNoAnswerForASession(t *testing.T) {
 	t.Parallel()
 	e := newNewcomer(t)
 	served := e.visit("s")
-	if e.Pass(guests.GuestPatience + time.Second); *served != nil {
+	e.Pass(guests.GuestPatience + time.Second)
+	if *served != nil {
 		t.Errorf("after its patience: %v", *served)
 	}
-	if e.answer(errors.New("no responders")); *e.visit("s") != nil || len(e.asked) > 0 {
+	e.answer(errors.New("no responders"))
+	if *e.visit("s") != nil || len(e.asked) > 0 {
 		t.Errorf("the core is asked again at once")
 	}
 	if !e.u.Availability.MayLack(syncfixture.Space, "s") {
@@ -218,7 +224,8 @@ func TestNoAnswerForASession(t *testing.T) {
 	e.fetch()
 	served = e.visit("none")
 	asked := e.u.Availability.MayLack(syncfixture.Space, "none")
-	if e.answer(nil); *served != nil || !asked || e.u.Availability.MayLack(syncfixture.Space, "none") {
+	e.answer(nil)
+	if *served != nil || !asked || e.u.Availability.MayLack(syncfixture.Space, "none") {
 		t.Errorf("the answer that there is no such session does not count: %v", *served)
 	}
 }
@@ -232,7 +239,8 @@ func TestRestartWithASessionAhead(t *testing.T) {
 	e.u.Tick()
 	e.start()
 	written, never := e.visit("s"), e.visit("never")
-	if e.Pass(firstAttach + time.Second); !errors.Is(*written, refusal.ErrSessionAway) || *never != nil || !e.u.Availability.Behind(syncfixture.Space) {
+	e.Pass(firstAttach + time.Second)
+	if !errors.Is(*written, refusal.ErrSessionAway) || *never != nil || !e.u.Availability.Behind(syncfixture.Space) {
 		t.Errorf("got %v and %v, behind %v; want one session away, the other served, and behind", *written, *never, e.u.Availability.Behind(syncfixture.Space))
 	}
 	e.attach(2)
@@ -249,11 +257,13 @@ func TestCausesOfAWriteNeverCome(t *testing.T) {
 	e.core = syncfixture.NewHost(t, "core-1")
 	e.attach(0)
 	e.Pass(aheadAfter - time.Second)
-	if e.u.Tick(); e.set == nil || e.Renewed > 0 {
+	e.u.Tick()
+	if e.set == nil || e.Renewed > 0 {
 		t.Fatalf("the session is given up early")
 	}
 	e.Pass(time.Second)
-	if e.u.Tick(); e.set != nil || e.Renewed != 1 {
+	e.u.Tick()
+	if e.set != nil || e.Renewed != 1 {
 		t.Errorf("sessions %v are ahead after %d new origins, want none after one", e.set.All(), e.Renewed)
 	}
 }
@@ -267,7 +277,8 @@ func TestRewriteDropsSessions(t *testing.T) {
 	served := e.visit("other")
 	e.u.giveWay(protocol.FeedSeq{Feed: protocol.Feed{Space: syncfixture.Space, Origin: e.core.Origin()}})
 	e.Rewritten(origins.Reissued{}, nil)
-	if e.answer(nil); e.set != nil || *served != nil {
+	e.answer(nil)
+	if e.set != nil || *served != nil {
 		t.Errorf("sessions %v are ahead, the request: %v", e.set.All(), *served)
 	}
 }
@@ -283,7 +294,8 @@ func TestCopyFetchesNoSession(t *testing.T) {
 			e.Open(syncfixture.Space, fmt.Sprint("mine-", i))
 		}
 		served := e.visit("s")
-		if e.answer(nil); e.set != nil || *served != nil {
+		e.answer(nil)
+		if e.set != nil || *served != nil {
 			t.Errorf("%s: sessions %v are ahead, the request: %v", name, e.set.All(), *served)
 		}
 	}
@@ -303,7 +315,8 @@ func TestOpsUponAnotherCopy(t *testing.T) {
 	e.core.Ingest([]*protocol.Frame{f}, func([]replica.Ingested, []error, error) {})
 	e.core.Do(syncfixture.Space, "s", saying("to the copy"))
 	served := e.visit("s")
-	if e.answer(nil); e.set != nil || *served != nil {
+	e.answer(nil)
+	if e.set != nil || *served != nil {
 		t.Errorf("sessions %v are ahead, the request: %v", e.set.All(), *served)
 	}
 }
@@ -341,7 +354,8 @@ func TestLargeSessionComesWithItsSpace(t *testing.T) {
 	}
 	served := e.visit("s")
 	e.answer(nil)
-	if e.Pass(time.Minute); e.set != nil || *served != nil || *e.visit("s") != nil || len(e.asked) > 0 {
+	e.Pass(time.Minute)
+	if e.set != nil || *served != nil || *e.visit("s") != nil || len(e.asked) > 0 {
 		t.Errorf("sessions %v are ahead, the request: %v, %d more questions", e.set.All(), *served, len(e.asked))
 	}
 }

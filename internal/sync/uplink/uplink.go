@@ -174,11 +174,13 @@ func (u *Uplink) run() {
 func (u *Uplink) turn() bool {
 	at, before := u.host.Now(), len(u.inputs)
 	var move *protocol.LinkUp
-	if move, u.visit = u.Peers.Turn(at); move != nil {
+	move, u.visit = u.Peers.Turn(at)
+	if move != nil {
 		u.inputs = append(u.inputs, *move)
 	}
 	var carry *protocol.Carry
-	if carry, u.carry = u.Guests.Turn(at); carry != nil {
+	carry, u.carry = u.Guests.Turn(at)
+	if carry != nil {
 		u.inputs = append(u.inputs, *carry)
 	}
 	u.Neighbours.Turn()
@@ -278,7 +280,8 @@ func (u *Uplink) step(in protocol.EdgeInput) {
 		return
 	}
 	if in, ok := in.(protocol.NewOrigin); ok {
-		if u.origin = in.Origin; u.origin == u.nextOrigin {
+		u.origin = in.Origin
+		if u.origin == u.nextOrigin {
 			u.nextOrigin = ""
 		}
 	}

@@ -67,7 +67,8 @@ func TestForksInTurn(t *testing.T) {
 		}
 		s.Rewritten(origins.Reissued{Cut: []protocol.FeedHead{{Feed: f.Feed, Head: protocol.Head{Seq: f.Seq}}}}, nil)
 	}
-	if want = append(want, protocol.Incoming{}); !slices.Equal(s.Inputs, want) {
+	want = append(want, protocol.Incoming{})
+	if !slices.Equal(s.Inputs, want) {
 		t.Errorf("the machine is told %v, want %v", s.Inputs, want)
 	}
 }
@@ -105,7 +106,8 @@ func TestGuestIsCurrent(t *testing.T) {
 	u := startUplink(s, Config{Settings: syncconfig.Settings{GuestIdle: time.Minute}})
 	served := 0
 	defer u.Availability.Await(Request{Space: "market", Guest: true, Serve: func(seen uint64, err error) {
-		if served++; seen != 0 || err != nil {
+		served++
+		if seen != 0 || err != nil {
 			t.Errorf("got %d, %v, want a space that is current", seen, err)
 		}
 	}})()
@@ -115,7 +117,8 @@ func TestGuestIsCurrent(t *testing.T) {
 	}})
 	u.Availability.observe(protocol.Incoming{}, nil, changed)
 	u.Wake()
-	if s.Pass(time.Hour); before != 0 || served != 1 {
+	s.Pass(time.Hour)
+	if before != 0 || served != 1 {
 		t.Errorf("the request is served %d times before the space is here and %d in all, want never and once", before, served)
 	}
 }

@@ -47,7 +47,8 @@ func judgeSearch(t *testing.T, binary, when string, nodes ...string) {
 	cmd := exec.CommandContext(t.Context(), need.Tool(t, "python3"), append([]string{"-B", "-m", "judge.search", "--seed", seed, binary}, nodes...)...)
 	cmd.Dir = need.Repository(t)
 	out, err := cmd.CombinedOutput()
-	if t.Logf("%s:\n%s", when, out); err != nil {
+	t.Logf("%s:\n%s", when, out)
+	if err != nil {
 		t.Fatal(err)
 	}
 }

@@ -27,7 +27,8 @@ func TestNewKindAfterUpgrade(t *testing.T) {
 	var s struct {
 		Expires time.Time `json:"expires_at"`
 	}
-	if e2etest.Call(t, "GET", hub.URL+e2etest.Sessions+"/s", nil, 200, &s); !s.Expires.Equal(end) {
+	e2etest.Call(t, "GET", hub.URL+e2etest.Sessions+"/s", nil, 200, &s)
+	if !s.Expires.Equal(end) {
 		t.Errorf("the upgraded node says that the session expires at %v, want %v", s.Expires, end)
 	}
 }

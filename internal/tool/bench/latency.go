@@ -65,7 +65,8 @@ func (p *path) answer() (bool, error) {
 	if err := json.Unmarshal(p.reader.Body, &page); err != nil {
 		return false, err
 	}
-	if p.since = page.Next; len(page.Changes) > 1 {
+	p.since = page.Next
+	if len(page.Changes) > 1 {
 		return false, fmt.Errorf("%d changes at once, want one", len(page.Changes))
 	}
 	return len(page.Changes) == 1, nil

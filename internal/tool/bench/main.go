@@ -161,7 +161,8 @@ func parseFlags(args []string) (*bench, error) {
 	allIn := func(names []string) bool {
 		return !slices.ContainsFunc(b.only, func(name string) bool { return !slices.Contains(names, name) })
 	}
-	switch b.sizing = allIn(sizingNames); {
+	b.sizing = allIn(sizingNames)
+	switch {
 	case fs.NArg() > 0:
 		return nil, fmt.Errorf("%q is no flag", fs.Arg(0))
 	case b.rounds < 1 || b.span <= 0:

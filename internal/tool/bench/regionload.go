@@ -87,7 +87,8 @@ func arrivals(p *process, space string, messages int) (ages []time.Duration, _ e
 		if err := fetch(p.url+"/v1/spaces/"+space+"/changes?"+q.Encode(), &page); err != nil {
 			return nil, err
 		}
-		if since = page.Next; len(page.Changes) == 0 {
+		since = page.Next
+		if len(page.Changes) == 0 {
 			return nil, fmt.Errorf("only %d of %d messages of %s have arrived", len(ages), messages, space)
 		}
 		for _, change := range page.Changes {

@@ -54,7 +54,8 @@ func (n *steadyNode) sample(period float64) error {
 		if err == nil {
 			size, err = disk.Allocated(path)
 		}
-		if taken += size; errors.Is(err, fs.ErrNotExist) { // the node has just removed it
+		taken += size
+		if errors.Is(err, fs.ErrNotExist) { // the node has just removed it
 			return nil
 		}
 		return err

@@ -75,7 +75,8 @@ func (t *talk) history() int {
 	}
 	n := historyMessages + 1
 	for range t.further {
-		if n += 2; t.calls(n - 1) {
+		n += 2
+		if t.calls(n - 1) {
 			n += 2
 		}
 	}

@@ -187,7 +187,8 @@ func (h *overHTTP) numbers(session string, visit func(n int)) error {
 		for _, m := range page.Messages {
 			visit(numberOf(bytes.TrimPrefix(m.Content, []byte(`"`))))
 		}
-		if after = page.Next; after == "" {
+		after = page.Next
+		if after == "" {
 			return nil
 		}
 	}

@@ -68,7 +68,8 @@ const headerProtocol = "Sec-Websocket-Protocol"
 // offers returns the first WebSocket protocol that the client offers and that the function accepts.
 func offers(r *http.Request, protocol func(string) bool) (name string, ok bool) {
 	for part := range strings.SplitSeq(strings.Join(r.Header.Values(headerProtocol), ","), ",") {
-		if name = strings.TrimSpace(part); protocol(name) {
+		name = strings.TrimSpace(part)
+		if protocol(name) {
 			return name, true
 		}
 	}

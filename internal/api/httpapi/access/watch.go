@@ -134,7 +134,8 @@ func (h *tokenWriter) WriteHeader(status int) {
 	}
 	h.interrupt() // the grace begins anew
 	h.Header().Set("Connection", "close")
-	if h.passes = h.passes || h.writes(h.r) || status >= http.StatusBadRequest; h.passes {
+	h.passes = h.passes || h.writes(h.r) || status >= http.StatusBadRequest
+	if h.passes {
 		h.ResponseWriter.WriteHeader(status)
 		return
 	}

@@ -38,7 +38,8 @@ func (s *Service) Shorten(space, id string, versions []vclock.Vector) (short []s
 	err := s.view(func(r session.Reader) error {
 		for _, v := range versions {
 			one, err := session.CheckpointsOf(r, space).Shorten(id, v)
-			if short = append(short, one); err != nil {
+			short = append(short, one)
+			if err != nil {
 				return err
 			}
 		}

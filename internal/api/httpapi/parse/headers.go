@@ -142,7 +142,8 @@ func IdempotencyKey(r *http.Request) (key, other string, err error) {
 			return "", "", problem.New("bad_header", "%s must be printable ASCII", HeaderKey).At(HeaderKey)
 		}
 	}
-	if other = bare; !quoted {
+	other = bare
+	if !quoted {
 		other = `"` + strings.ReplaceAll(strings.ReplaceAll(k, `\`, `\\`), `"`, `\"`) + `"`
 	}
 	if other == k || len(other) > session.MaxKeyBytes {

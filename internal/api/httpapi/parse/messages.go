@@ -100,7 +100,8 @@ func (rd Reader) draft(b []byte, path string) (session.Draft, error) {
 	if err != nil {
 		return d, err
 	}
-	if d.More = more.JSON(); string(d.More) == "{}" {
+	d.More = more.JSON()
+	if string(d.More) == "{}" {
 		d.More = nil
 	}
 	if badID != nil { // an item of Responses keeps such an id in its metadata, and the node names the message

@@ -132,7 +132,8 @@ func (f *follower) pages(node string, s stay, long bool) error {
 				return err
 			}
 		}
-		if got += len(page.Changes); page.Next != f.token && f.token != "" {
+		got += len(page.Changes)
+		if page.Next != f.token && f.token != "" {
 			return fmt.Errorf("next is %s, want %s", page.Next, f.token)
 		}
 		if len(page.Changes) == 0 {

@@ -64,7 +64,8 @@ func (f *follower) untilKilled(p *e2etest.Process) error {
 		if err := f.take(&m.Change); err != nil {
 			return err
 		}
-		if got++; got == 15 {
+		got++
+		if got == 15 {
 			p.Kill()
 		}
 	}

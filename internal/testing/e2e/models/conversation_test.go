@@ -151,7 +151,8 @@ func (k *drawnTalk) drawnTurn(node string) {
 	if k.rng.IntN(10) == 0 {
 		k.say(node, object{"role": "user", "content": "And this, while you think."})
 	}
-	if k.say(node, answer...); !calls {
+	k.say(node, answer...)
+	if !calls {
 		return
 	}
 	open := k.view(node).Open
@@ -307,7 +308,8 @@ func TestWindowMovesInSteps(t *testing.T) {
 			t.Errorf("request %d has %d tokens", i, k.last.Tokens)
 		}
 		if i > 0 && k.last.extends(&before) {
-			if extended++; k.model.thoughts == thoughts {
+			extended++
+			if k.model.thoughts == thoughts {
 				t.Errorf("request %d has no thinking, though its history has not changed", i)
 			}
 		}
@@ -341,7 +343,8 @@ func TestThinkingStays(t *testing.T) {
 		k.say(node, question, answer[0])
 	}
 	k.model.thoughts = 0
-	if k.turn(node, "Thanks"); k.model.thoughts != 3 {
+	k.turn(node, "Thanks")
+	if k.model.thoughts != 3 {
 		t.Errorf("%d thinking blocks go back, want the three since the redaction", k.model.thoughts)
 	}
 }

@@ -154,7 +154,8 @@ func (a account) isAdmitted(cfg core.Config) {
 	for text := ""; !strings.Contains(text, `"caught_up"`); {
 		next, err := socket.NextText()
 		a.check(err)
-		if text = string(next); strings.Contains(text, `"error"`) {
+		text = string(next)
+		if strings.Contains(text, `"error"`) {
 			a.t.Fatalf("account %d, WebSocket: %s", a.id, text)
 		}
 	}

@@ -208,7 +208,8 @@ func (c client) socket(message object, last string) (a answer) {
 		var got struct{ Type string }
 		c.check(json.Unmarshal(text, &got))
 		a.text += string(text) + "\n"
-		if a.ok = got.Type == last; a.ok || got.Type == "error" {
+		a.ok = got.Type == last
+		if a.ok || got.Type == "error" {
 			return a
 		}
 	}

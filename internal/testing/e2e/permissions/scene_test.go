@@ -83,7 +83,8 @@ func (n *node) addBob(t rapid.TB) {
 func (n *node) newScene(t rapid.TB, p plan) *scene {
 	s := &scene{plan: p, admin: n.administrator(t), since: n.versions[shop], version: "v0123456789ab"}
 	form := map[target]string{rollout: "rollout:%s", updates: "updates:%s:v0123456789ab", feed: "feed %s"}[p.target]
-	if s.name = n.unique("chat"); form != "" {
+	s.name = n.unique("chat")
+	if form != "" {
 		s.name = fmt.Sprintf(form, s.name)
 	}
 	s.address = s.name
@@ -102,7 +103,8 @@ func (n *node) newScene(t rapid.TB, p plan) *scene {
 	s.token.grants = slices.Clone(p.token.grants)
 	for i, g := range s.token.grants {
 		word := []string{"read:", "write:", "erase:"}[g.right] + g.space
-		if s.token.grants[i].session = s.pattern(g.session); g.session != "" {
+		s.token.grants[i].session = s.pattern(g.session)
+		if g.session != "" {
 			word += "/" + strings.ReplaceAll(s.pattern(g.session), " ", "%20")
 		}
 		words = append(words, word)

@@ -130,7 +130,8 @@ func TestPagesOfLargeValuesEndEarlyAndLoseNothing(t *testing.T) {
 		Messages []struct{ ID string }
 		Next     string
 	}
-	if e2etest.Call(t, "GET", s+"/messages", nil, 200, &messages); len(messages.Messages) == count || messages.Next == "" {
+	e2etest.Call(t, "GET", s+"/messages", nil, 200, &messages)
+	if len(messages.Messages) == count || messages.Next == "" {
 		t.Errorf("a page has %d messages of 3 MiB", len(messages.Messages))
 	}
 	got, pages := "", 0
@@ -220,7 +221,8 @@ func TestLevelCoreCoversTheFileAndACutOffEdgeSaysWhatItLacks(t *testing.T) {
 	var doc struct {
 		Missing []string `json:"missing_files"`
 	}
-	if e2etest.Call(t, "PATCH", s+"/context", object{"n": 1}, 200, &doc); len(doc.Missing) != 1 {
+	e2etest.Call(t, "PATCH", s+"/context", object{"n": 1}, 200, &doc)
+	if len(doc.Missing) != 1 {
 		t.Errorf("the answer to a write lacks the files %v, want one", doc.Missing)
 	}
 	away.Cut(true)
@@ -383,7 +385,8 @@ func TestPatchOfManyShortValues(t *testing.T) {
 		values[fmt.Sprint("k", i)] = strings.Repeat("x", 100)
 	}
 	var refusal struct{ Limit int }
-	if e2etest.Call(t, "PATCH", open(t, node, "more")+"/context", values, 413, &refusal); refusal.Limit != 1024 {
+	e2etest.Call(t, "PATCH", open(t, node, "more")+"/context", values, 413, &refusal)
+	if refusal.Limit != 1024 {
 		t.Errorf("a patch of 3,000 values is told the limit %d", refusal.Limit)
 	}
 }

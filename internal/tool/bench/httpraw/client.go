@@ -117,7 +117,8 @@ func (c *Client) receiveChunks(status int) (int, error) {
 		if _, err := io.ReadFull(c.in, c.Body[at:]); err != nil {
 			return 0, err
 		}
-		if c.Body = c.Body[:at+int(n)]; n == 0 {
+		c.Body = c.Body[:at+int(n)]
+		if n == 0 {
 			return status, nil
 		}
 	}
