@@ -23,7 +23,7 @@ func TestLawsAreCounted(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	oracles, err := filepath.Glob(filepath.Join("internal", "oracle", "*.go"))
+	oracles, err := filepath.Glob(filepath.Join("oracle", "*.go"))
 	if err != nil {
 		t.Fatal(err)
 	}
