@@ -91,10 +91,24 @@ func (f *journalFile) zero(from, size int64) error {
 
 // Write is described at [journal.File].
 func (f *journalFile) Write(p []byte, at int64) error {
-	if _, err := f.file.WriteAt(p, at); err != nil {
+	if err := f.writeByPage(p, at); err != nil {
 		return err
 	}
 	return syncData(f.file)
+}
+
+// writeByPage writes a page at a time. Where the file is not cached, as after a start, one large write would make a large
+// folio, and each later small commit would dirty all of it. See cacheByPage.
+func (f *journalFile) writeByPage(p []byte, at int64) error {
+	page := int64(os.Getpagesize())
+	for len(p) > 0 {
+		piece := min(int64(len(p)), page-at%page) // the kernel would first read a page that is written in two parts
+		if _, err := f.file.WriteAt(p[:piece], at); err != nil {
+			return err
+		}
+		p, at = p[piece:], at+piece
+	}
+	return nil
 }
 
 // Reserve is described at [journal.File].

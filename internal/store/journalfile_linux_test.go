@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// A small commit dirties its own pages only, in a new journal and in one that is opened again.
+// A small commit dirties its own pages only, in a new journal and in one that is opened again, also after a large commit.
 // This test is not parallel: the kernel counts for the whole process.
 func TestJournalWritesFewPages(t *testing.T) {
 	written := func() int64 {
@@ -18,11 +18,12 @@ func TestJournalWritesFewPages(t *testing.T) {
 		return int64(usage.Oublock) * 512
 	}
 	path := filepath.Join(t.TempDir(), "journal")
-	for _, state := range []string{"new", "opened again"} {
-		f, _, err := openJournalFile(path, tableEdgeBytes, true)
+	for _, state := range []string{"new", "opened again", "opened without a read"} {
+		f, _, err := openJournalFile(path, tableEdgeBytes, state != "opened without a read")
 		if err != nil {
 			t.Fatal(err)
 		}
+		err = f.Write(make([]byte, tableEdgeBytes), 0)
 		const commits = 50
 		before := written()
 		for i := range int64(commits) {
