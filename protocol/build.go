@@ -4,9 +4,6 @@ import "fmt"
 
 // This file builds and unpacks the protocol messages that several sync packages handle.
 
-// CompressAbove is the number of bytes of ops in one delivery from which on the delivery is compressed.
-const CompressAbove = 16 << 10
-
 // DeliverOf makes the message of a delivery. It shares the frames' entries.
 func DeliverOf(to Delivery, frames []*Frame) Deliver {
 	msg := Deliver{Attachment: to.Attachment, N: to.N, Frames: make([]Frame, len(frames))}

@@ -49,6 +49,9 @@ const (
 	MaxCount          = 1 << 16               // stores, partitions
 )
 
+// CompressAbove is the number of bytes of ops in one delivery from which on the delivery is compressed.
+const CompressAbove = 16 << 10
+
 // Bounds on what the machines keep.
 const (
 	CreditWindow     = 64      // deliveries sent and not yet credited, per attachment

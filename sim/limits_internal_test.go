@@ -30,9 +30,6 @@ func TestLimitsAreDocumented(t *testing.T) {
 		t.Fatalf("found no limits of sync: %v", err)
 	}
 	for _, file := range append(files, "../protocol/limits.go") {
-		if file == "../protocol/limits/limits.go" { // the names of limits, not their values
-			continue
-		}
 		for _, name := range countedConstants(t, file) {
 			if !slices.Contains(Limits(), name) && !strings.Contains(others, "`"+name+"`") {
 				t.Errorf("no drawn plan reaches %s of %s, and the page does not say so", name, file)
