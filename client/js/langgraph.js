@@ -5,7 +5,7 @@ import { INSIDE } from "./graph-handler.js";
 import { textOfId } from "./names.js";
 import { takenOverError } from "./takeover.js";
 import { NO_TASK, awaited, decisionIn, fitting, wasRead } from "./threads/approvals.js";
-import { Foreign, Lacking, place } from "./threads/archive.js";
+import { Foreign, place } from "./threads/archive.js";
 import { insertFiles, withoutFiles } from "./threads/attachments.js";
 import { deltaHistory } from "./threads/deltas.js";
 import { Link } from "./threads/link.js";
@@ -24,8 +24,6 @@ export { toolClaims } from "./tool-claims.js";
 export { published };
 
 const REMEMBERED = 100; // threads
-const CHANGES_EACH = 4; // a checkpoint takes about so many changes, with its writes and messages
-const MOST_RECENT = 1000; // changes in one page
 
 export class AmbiguousResume extends Error {
   name = "AmbiguousResume";
@@ -122,33 +120,19 @@ export class CausewaySaver extends BaseCheckpointSaver {
   async *list(config, { limit = Infinity, before = undefined, filter = {} } = {}) {
     const { thread_id: only, checkpoint_ns: ns, checkpoint_id: checkpoint } = config.configurable ?? {};
     const bound = before && getCheckpointId(before);
-    /** @param {Link} link */
-    const latest = async ({ thread, values }) => {
-      const found = [];
-      for (const entry of thread.archive.history()) {
-        if (found.length >= limit) break;
-        if (entry.ns !== (ns ?? entry.ns) || checkpoint && entry.id !== checkpoint || bound && entry.id >= bound) continue;
-        const metadata = await values.decode(entry.metadata);
-        if (Object.entries(filter).every(([key, value]) => metadata[key] === value)) found.push(entry);
-      }
-      return found;
-    };
     for await (const id of only === undefined ? this.#ids() : [only]) {
-      if (limit <= 0) return;
-      const { reader, entries } = await this.#with(id, async (link) => {
-        await link.refresh();
-        await readEnough(link, latest, limit);
-        return { reader: this.#reader(link), entries: await latest(link) };
-      }).catch((error) => {
-        if (only === undefined && error instanceof Foreign) return { reader: undefined, entries: [] }; // none of this saver's threads
+      const reader = await this.#withHistory(id, async (link) => this.#reader(link)).catch((error) => {
+        if (only === undefined && error instanceof Foreign) return undefined; // none of this saver's threads
         throw error;
       });
-      limit -= entries.length;
-      for (const entry of entries) {
-        yield await reader.stored(entry).catch((error) => {
-          if (!(error instanceof Lacking)) throw error;
-          return this.#withHistory(id, (link) => this.#reader(link).stored(entry));
-        });
+      if (!reader) continue;
+      for (const entry of reader.thread.archive.history()) {
+        if (limit <= 0) return;
+        if (entry.ns !== (ns ?? entry.ns) || checkpoint && entry.id !== checkpoint || bound && entry.id >= bound) continue;
+        const metadata = await reader.values.decode(entry.metadata);
+        if (!Object.entries(filter).every(([key, value]) => metadata[key] === value)) continue;
+        limit--;
+        yield await reader.stored(entry);
       }
     }
   }
@@ -371,21 +355,6 @@ async function find(link, config) {
   if (id || !link.thread.heads("").some((root) => map?.[""] >= root.id)) await link.readHistory(); // else a new call of a subgraph
   const { archive } = link.thread;
   return id ? archive.checkpoints.get(place(ns, id)) : archive.history().find((one) => one.ns === ns);
-}
-
-/**
- * Reads more and more of the history's end, until latest has so many checkpoints and skips none.
- * @param {Link} link
- * @param {(link: Link) => Promise<import("./threads/archive.js").Entry[]>} latest
- * @param {number} limit
- */
-async function readEnough(link, latest, limit) {
-  for (let count = CHANGES_EACH * (limit + 2); count <= MOST_RECENT && link.thread.version && !link.thread.whole; count *= 4) {
-    const floor = await link.readRecent(count);
-    if (floor === undefined) break;
-    if ((await latest(link)).filter(({ id }) => id > floor).length === limit) return;
-  }
-  await link.readHistory();
 }
 
 /**

@@ -117,18 +117,6 @@ func (n *Node) Held(space, id string) (held vclock.Vector, err error) {
 	return held, err
 }
 
-// VersionBeforeLast implements [service.Service].
-func (n *Node) VersionBeforeLast(space, id string, count int) (before vclock.Vector, err error) {
-	if err := n.carried(space); err != nil {
-		return before, err
-	}
-	err = n.look(func(r session.Reader) error {
-		before, err = changelog.VersionBeforeLast(r, space, id, count)
-		return err
-	})
-	return before, err
-}
-
 // Covers implements [service.Service].
 func (n *Node) Covers(space, id string, since vclock.Vector) (whole bool, err error) {
 	if err := n.carried(space); err != nil {

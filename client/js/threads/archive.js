@@ -1,8 +1,8 @@
 // The checkpoint data of a thread, as entries in the context of its session. It does no IO.
 // _threads of the Python client has the same design, and its __init__.py describes the format.
 //
-// An entry never changes, and is named by its hash. It is a checkpoint, the writes of a task, a long value, or a bound of the
-// ids. The context holds the entries of the latest state. Earlier ones are in the session's changes.
+// An entry never changes, and is named by its hash. It is a checkpoint, the writes of a task, or a long value. The
+// context holds the entries of the latest state. Earlier ones are in the session's changes.
 
 import { createHmac, timingSafeEqual } from "node:crypto";
 import { deflateSync, inflateSync } from "node:zlib";
@@ -42,19 +42,7 @@ export const placeOf = ({ ns, id }) => place(ns, id);
 export const before = ({ ns, parent, merged = [], over = [] }) => [parent, ...merged, ...over].filter(Boolean).map((id) => place(ns, id));
 
 /** @type {(a: Entry, b: Entry) => number} */
-export const latestFirst = (a, b) => (a.id < b.id || a.id === b.id && a.ns < b.ns ? 1 : -1);
-
-/** @param {string[]} ids */
-export const highest = (ids) => ids.reduce((a, b) => (a < b ? b : a), "");
-
-/**
- * The highest id that the checkpoints and bounds among some entries know of.
- * @param {Entry[]} entries
- */
-export const highestId = (entries) => highest(entries.filter(({ kind }) => kind === "checkpoint" || kind === "bound").flatMap(({ id, top = "" }) => [id, top]));
-
-/** @param {Entry} entry */
-export const lacksTop = ({ kind, top }) => kind === "checkpoint" && top === undefined;
+export const latestFirst = (a, b) => (a.id < b.id ? 1 : -1);
 
 /** The entries that are known of a thread. */
 export class Archive {
@@ -64,7 +52,6 @@ export class Archive {
   checkpoints = new Map();
   /** @type {Set<string>} places */
   continued = new Set();
-  top = ""; // the highest id of the known checkpoints, and of those before them
   /** @type {Map<string, Map<string, Entry>>} by place and name */
   #tasks = new Map();
   /** @type {Map<string, string>} */
@@ -139,7 +126,6 @@ export class Archive {
   index(name, entry) {
     const at = placeOf(entry);
     if (entry.kind === "writes") this.#tasks.set(at, (this.#tasks.get(at) ?? new Map()).set(name, entry));
-    this.top = highest([this.top, highestId([entry])]);
     if (entry.kind !== "checkpoint") return;
     if (!(this.checkpoints.get(at)?.at > entry.at)) this.checkpoints.set(at, entry);
     for (const one of before(entry)) this.continued.add(one);

@@ -12,7 +12,7 @@ import { CLASSES, SEVERAL, STATISTICS, callsOf, equal, extrasOf, fieldsOf, fromS
  * The checkpoint that last replaced a message.
  * @param {Stored} stored
  */
-export const editedBy = (stored) => String(extrasOf(stored)?.checkpoint ?? "");
+const editedBy = (stored) => String(extrasOf(stored)?.checkpoint ?? "");
 
 /** One message, with its known earlier versions. */
 export class Line {

@@ -10,7 +10,6 @@ import { KEY, Lacking } from "./archive.js";
 import { Line } from "./conversation.js";
 import { isLegacy, legacyEntries } from "./legacy.js";
 import { asFirstNamed, isObject } from "./messages.js";
-import { floorOf, takeRecent } from "./recent.js";
 import { Draft, Thread, lots } from "./thread.js";
 import { Values } from "./values.js";
 
@@ -235,18 +234,6 @@ export class Link {
     await this.refresh(); // the history may have gone beyond the state
   }
 
-  /**
-   * Reads the last changes. Returns the id above which the history is then known, or undefined if there is none.
-   * @param {number} count
-   */
-  async readRecent(count) {
-    const { changes, caught_up: isEnd } = await this.#get(`/changes?${PAGE}&last=${count}`);
-    if (!isEnd || changes[0].type === "open") return undefined; // the page is cut, or the thread is short
-    const { thread } = this, recent = takeRecent(thread, changes.map(({ context }) => slotsOf(context)));
-    await this.refresh(); // the changes may have gone beyond the state
-    return thread === this.thread ? floorOf(thread, recent) : undefined; // else the session was erased
-  }
-
   /** @param {Thread} thread */
   async #readChanges(thread) {
     const names = [], lines = new Map();
@@ -355,12 +342,7 @@ class Erased extends Problem {}
  * @param {Thread} thread
  */
 function take(context, thread) {
-  return Object.entries(slotsOf(context)).filter(([, piece]) => piece).map(([key, piece]) => [key, thread.archive.take(piece)]);
-}
-
-/** @param {Record<string, any> | undefined} context */
-function slotsOf(context) {
   const slots = context?.[KEY] ?? {};
   if (!isObject(slots)) throw new Error(`the context's key "${KEY}" is reserved for checkpoints`);
-  return slots;
+  return Object.entries(slots).filter(([, piece]) => piece).map(([key, piece]) => [key, thread.archive.take(piece)]);
 }

@@ -2,7 +2,7 @@
 
 import { randomBytes } from "node:crypto";
 import { batches } from "../adapter.js";
-import { Archive, KEPT, KEY, PIECE, before, highest, highestId, lacksTop, latestFirst, place, placeOf } from "./archive.js";
+import { Archive, KEPT, KEY, PIECE, before, latestFirst, place, placeOf } from "./archive.js";
 import { Conversation } from "./conversation.js";
 import { itemMembers } from "./items.js";
 import { idOfCopy } from "./messages.js";
@@ -66,30 +66,6 @@ export class Thread {
     return this.#clock = Math.max(Date.now(), known + 1);
   }
 
-  /** The member top of a new checkpoint, or undefined if the history may have a higher id than is known. */
-  top() { return this.knowsTop() ? this.archive.top : undefined; }
-
-  /** Whether no unread checkpoint has a higher id than is known. A key with "-" is of an unfinished write. */
-  knowsTop() {
-    const inDoubt = this.live.some((name) => lacksTop(this.archive.entry(name))) || [...this.slots.keys()].some((key) => key.includes("-"));
-    return this.whole || this.#bounds().length > 0 && !inDoubt;
-  }
-
-  #bounds() { return this.live.filter((name) => this.archive.entry(name).kind === "bound" && !this.unsentEntries.has(name)); }
-
-  /**
-   * The bounds that the context needs beside the live entries, so that it tells the highest id.
-   * @param {string[]} added
-   * @param {string[]} live
-   */
-  #boundsAfter(added, live) {
-    if (!this.knowsTop()) return [];
-    const highestOf = (names) => highestId(names.map((name) => this.archive.entry(name)));
-    const bounds = this.#bounds(), top = highest([this.archive.top, highestOf(added)]);
-    if (bounds.length && highestOf([...bounds, ...live]) >= top) return bounds;
-    return [this.archive.pack({ kind: "bound", id: top, writer: this.#writer })]; // no other session has it
-  }
-
   /**
    * The checkpoints that nothing continues or replaces, the latest first.
    * @param {string} ns
@@ -127,7 +103,7 @@ export class Thread {
   }
 
   /**
-   * The entries that the context must hold: the heads, the writes of their tasks, their values, and a bound.
+   * The entries that the context must hold: the heads, the writes of their tasks, and the values of both.
    * @param {string[]} added
    */
   liveAfter(added) {
@@ -138,8 +114,7 @@ export class Thread {
     // One call of a subgraph is over with the step of the root graph that made the call.
     for (const [one, name] of heads) if (over(place("", archive.entry(name).root))) ended.add(one);
     const tasks = ofKind("writes").filter((name) => heads.has(at(name)) || archive.checkpoints.get(at(name))?.legacy);
-    const live = archive.withValues([...tasks, ...heads.values()].filter((name) => !over(at(name))));
-    return [...live, ...this.#boundsAfter(added, live)];
+    return archive.withValues([...tasks, ...heads.values()].filter((name) => !over(at(name))));
   }
 
   /** @param {Draft} draft @returns {Generator<object>} */

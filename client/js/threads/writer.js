@@ -64,7 +64,7 @@ export class Writer {
     /** @type {Entry} */
     const entry = {
       kind: "checkpoint", ns, id: checkpoint.id, at: thread.tick(), parent: parentId?.startsWith(BEGINNING) ? undefined : parentId,
-      top: thread.top(), checkpoint: await values.dump(rest), versions, values: {}, ...marks,
+      checkpoint: await values.dump(rest), versions, values: {}, ...marks,
       metadata: await values.dump(read.conflicts ? { ...metadata, conflicts: read.conflicts } : metadata), merged: read.merged, turn: this.run.turn,
       ...(unresolved.length && { unresolved: Object.fromEntries(unresolved) }),
       ...(over.length && { over }), ...(ns.includes(":") && { root: metadata.parents?.[""] }),

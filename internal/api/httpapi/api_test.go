@@ -8,8 +8,6 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
-	"slices"
-	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -252,33 +250,6 @@ func TestLists(t *testing.T) {
 		"/v1/spaces/default/digest", at("s-1", "digest"),
 	} {
 		f.must(t, "GET", path, "")
-	}
-}
-
-func TestLastChangesOfASession(t *testing.T) {
-	t.Parallel()
-	f := newFixture(t)
-	type page struct {
-		Changes  []struct{ Op string }
-		CaughtUp bool `json:"caught_up"`
-	}
-	for range 5 { // the ops of the other session lie between those of the first
-		f.must(t, "POST", sessionsURL, `{}`)
-		f.must(t, "POST", at("s-1", "messages"), `{"role": "user", "content": "hi"}`)
-	}
-	all := decode[page](t, f.must(t, "GET", at("s-1", "changes?limit=1000"), "")).Changes
-	for _, last := range []int{1, 3, len(all) - 1, len(all), len(all) + 1} {
-		got := decode[page](t, f.must(t, "GET", at("s-1", "changes?last="+strconv.Itoa(last)), ""))
-		if want := all[max(0, len(all)-last):]; !slices.Equal(got.Changes, want) || !got.CaughtUp {
-			t.Errorf("last=%d gives %+v, want %v", last, got, want)
-		}
-	}
-	for path, want := range map[string]int{
-		at("s-1", "changes?last=0"): 400, "/v1/spaces/default/changes?last=1": 400, at("unknown", "changes?last=1"): 404,
-	} {
-		if w := f.do(httptest.NewRequest("GET", path, nil)); w.Code != want {
-			t.Errorf("GET %s = %d, want %d", path, w.Code, want)
-		}
 	}
 }
 

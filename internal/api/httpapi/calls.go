@@ -207,7 +207,7 @@ func (a *api) nodeRoutes() []route.Route {
 }
 
 var (
-	sinceQuery   = []string{"since", "limit", "wait", "brief", "missing", "feed", "all_spaces", "held", "op", "last"} // of calls that list changes
-	missingQuery = []string{"missing"}                                                                                // of reads that take no other parameter
-	briefQuery   = []string{"brief"}                                                                                  // of writes that show the session
+	sinceQuery   = []string{"since", "limit", "wait", "brief", "missing", "feed", "all_spaces", "held", "op"} // of calls that list changes
+	missingQuery = []string{"missing"}                                                                        // of reads that take no other parameter
+	briefQuery   = []string{"brief"}                                                                          // of writes that show the session
 )

@@ -14,7 +14,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/changefeed"
-	"github.com/causeway-sync/causeway/internal/sync/changelog"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -106,10 +105,7 @@ func (a *api) listChanges(w http.ResponseWriter, r *http.Request, space, id stri
 	q := parse.NewQuery(r)
 	from, limit, wait, brief := sinceOf(q, w, r), q.Limit(), q.Wait(), q.Brief()
 	feed, tellsHeld := changefeed.ID{Name: q.Name("feed"), AllSpaces: q.Flag("all_spaces")}, q.Flag("held")
-	op, last := opOf(q), q.Last()
-	if last > 0 && id == "" {
-		q.Fail("last", "it only for the changes of a session")
-	}
+	op := opOf(q)
 	if q.Err != nil {
 		return q.Err
 	}
@@ -126,9 +122,6 @@ func (a *api) listChanges(w http.ResponseWriter, r *http.Request, space, id stri
 	since, err := a.awaitSince(r, space, from)
 	if err == nil && !op.IsZero() {
 		since, err = a.versionBefore(r.Context(), space, id, op)
-	}
-	if err == nil && last > 0 {
-		since, err = a.svc.VersionBeforeLast(r.Context(), space, id, last)
 	}
 	if err != nil {
 		return err
@@ -204,7 +197,11 @@ func opOf(q *parse.Query) vclock.Dot {
 // versionBefore returns the version of all that the node has, except for an op and the later ops of its origin.
 func (a *api) versionBefore(ctx context.Context, space, id string, op vclock.Dot) (vclock.Vector, error) {
 	held, err := a.svc.Held(ctx, space, id)
-	return changelog.VersionBefore(held, op), err
+	before := held.Without(op.Origin)
+	if op.Seq > 1 {
+		before = before.With(vclock.Dot{Origin: op.Origin, Seq: op.Seq - 1})
+	}
+	return before, err
 }
 
 // sinceSchema is the body of a call that lists what a version does not cover.

@@ -25,35 +25,6 @@ func List(r session.Reader, space, id string, since vclock.Vector, b session.Bou
 	return changes, next, more, NameChanges(r, space, changes)
 }
 
-// VersionBeforeLast returns the version from which [List] gives the count changes of a session that came last. It is
-// empty if the session has no more changes than that, or if clients do not see the session.
-func VersionBeforeLast(r session.Reader, space, id string, count int) (vclock.Vector, error) {
-	m, err := session.HeadAt(r, space, id)
-	if err != nil || m.Refusal() != nil || m.Slots <= uint64(count) {
-		return vclock.Vector{}, err
-	}
-	before := m.Vector
-	for slot := m.Slots - uint64(count) + 1; slot <= m.Slots; slot++ {
-		e, _, err := session.EntryOrRow(r, space, id, slot)
-		if err != nil {
-			return vclock.Vector{}, err
-		}
-		if before.Covers(e.Dot) {
-			before = VersionBefore(before, e.Dot)
-		}
-	}
-	return before, nil
-}
-
-// VersionBefore returns a version without an op and the later ops of its origin.
-func VersionBefore(version vclock.Vector, op vclock.Dot) vclock.Vector {
-	before := version.Without(op.Origin)
-	if op.Seq > 1 {
-		before = before.With(vclock.Dot{Origin: op.Origin, Seq: op.Seq - 1})
-	}
-	return before
-}
-
 // NameChanges has changes say what clients call their sessions. The end of a session is told under its name,
 // since those who follow the space know it by that.
 func NameChanges(r session.Reader, space string, changes []session.Change) (err error) {

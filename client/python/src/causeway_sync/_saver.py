@@ -7,7 +7,6 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from collections.abc import Set as AbstractSet
 from copy import deepcopy
 from dataclasses import replace
-from itertools import islice
 from typing import Any, NamedTuple, cast
 
 from langchain_core.runnables import RunnableConfig
@@ -45,8 +44,6 @@ from ._threads.values import Values
 from ._threads.writer import Task, Writer
 
 NO_TASK = "00000000-0000-0000-0000-000000000000"  # LangGraph's id for the writes of a Command
-CHANGES_EACH = 4  # a checkpoint takes about so many changes, with its writes and messages
-MOST_RECENT = 1000  # changes in one page
 
 
 class Standing(NamedTuple):
@@ -187,41 +184,27 @@ class SaverSteps:
     ) -> Steps[list[CheckpointTuple]]:
         given = config["configurable"] if config else {}
         last = get_checkpoint_id(before) if before else None
-
-        def matches(entry: Entry) -> bool:
+        try:
+            yield from self._read_all()
+        except Foreign:
+            if "thread_id" in given:
+                raise
+            return []  # none of this saver's threads
+        found: list[CheckpointTuple] = []
+        for entry in self.thread.archive.history():
             ns, id = place_of(entry)
+            if limit is not None and len(found) >= limit:
+                break
             if (
                 ns != given.get("checkpoint_ns", ns)
                 or id != (given.get("checkpoint_id") or id)
                 or (last and id >= last)
             ):
-                return False
+                continue
             metadata = self.values.decode(entry["metadata"])
-            return all(metadata.get(name) == value for name, value in filter.items())
-
-        def latest() -> list[Entry]:
-            return list(islice((one for one in self.thread.archive.history() if matches(one)), limit))
-
-        try:
-            yield from self.link.refresh()
-            yield from self._read_enough(latest, limit)
-        except Foreign:
-            if "thread_id" in given:
-                raise
-            return []  # none of this saver's threads
-        return (yield from self.link.reading(lambda: [self.reader.stored(one) for one in latest()]))
-
-    def _read_enough(self, latest: Callable[[], list[Entry]], limit: int | None) -> Steps[None]:
-        """Reads more and more of the history's end, until ``latest`` has so many checkpoints and skips none."""
-        count = CHANGES_EACH * (limit + 2) if limit else MOST_RECENT + 1
-        while count <= MOST_RECENT and self.thread.version and not self.thread.whole:
-            floor = yield from self.link.read_recent(count)
-            if floor is None:
-                break
-            if sum(one["id"] > floor for one in latest()) == limit:
-                return
-            count *= 4
-        yield from self.link.read_history()
+            if all(metadata.get(name) == value for name, value in filter.items()):
+                found.append(self.reader.stored(entry))
+        return found
 
     def put(
         self, config: RunnableConfig, checkpoint: Checkpoint, metadata: CheckpointMetadata, changed: ChannelVersions
@@ -457,8 +440,7 @@ class SaverSteps:
             for ns, last in {one["ns"]: one for one in reversed(archive.history())}.items():
                 if ":" not in ns and not thread.heads(ns):
                     left = thread.conversation.lines.keys() - values.names(list(last["values"].values()))
-                    again = {**last, **thread.top(), "at": thread.tick()}
-                    again["left"] = values.shorten(values.encode_names(left))
+                    again = {**last, "at": thread.tick(), "left": values.shorten(values.encode_names(left))}
                     draft.entries += map(archive.pack, [again, *archive.tasks.get(place_of(last), {}).values()])
 
         if gone:

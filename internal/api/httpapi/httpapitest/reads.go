@@ -169,11 +169,6 @@ func (s *Service) Page(space, id string, since vclock.Vector, _ bool) ([]session
 	return found, more, err
 }
 
-// VersionBeforeLast is the version of a session without its last changes.
-func (s *Service) VersionBeforeLast(space, id string, count int) (vclock.Vector, error) {
-	return read(s, func(r session.Reader) (vclock.Vector, error) { return changelog.VersionBeforeLast(r, space, id, count) })
-}
-
 // Held is the version of a session or of the space.
 func (s *Service) Held(space, id string) (held vclock.Vector, err error) {
 	err = s.view(func(r session.Reader) error {

@@ -104,9 +104,6 @@ func (q *Query) Limit() int {
 	return int(min(n, service.MaxPage))
 }
 
-// Last returns how many of the newest changes are asked for, or 0.
-func (q *Query) Last() int { return min(q.number("last"), service.MaxPage) }
-
 // Offset returns how many items come before the page.
 func (q *Query) Offset() int {
 	s := q.Values.Get("offset")

@@ -8,14 +8,6 @@ Earlier checkpoints are in the session's changes. Nodes keep them until they are
 large values under keys that begin with k. A new worker reads the context and the messages. It reads the changes only
 for the history, time travel, a merge or a DeltaChannel.
 
-A checkpoint's member top is the highest id of all checkpoints before it, in any namespace. Clocks differ, so that need
-not be its parent's id. A list with a limit reads only the last changes, and learns from top that no unread checkpoint
-sorts among the listed ones. A checkpoint can also pass straight into the history, or leave the context without a
-successor. So the context holds an entry of the kind bound, which has the highest id when no checkpoint there has it.
-A worker that may not know the highest id, like any release up to 0.7.0, writes no top and removes the bound. Lists
-then read the whole history, until a worker that has read it writes both again. The removal goes unnoticed if
-another site writes a new bound at the same time, and the removing worker leaves no checkpoint in the context.
-
 To prune, the checkpointer writes all that it keeps under keys with a new prefix, removes all earlier keys again, and
 then sets and removes the key prune-PREFIX. Nodes free the earlier patches that have only checkpoints and no key with
 that prefix. They free nothing if another site has continued the thread without having seen that key, because the merge

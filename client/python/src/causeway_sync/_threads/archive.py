@@ -1,8 +1,7 @@
 """The checkpoint data of a thread, as entries in the context of its session. It does no IO.
 
-An entry never changes, and is named by its hash. It is a checkpoint, the writes of a task, a long value, a bound of the
-ids, or a list of deleted checkpoints. The context holds the entries of the latest state. Earlier ones are in the
-session's changes.
+An entry never changes, and is named by its hash. It is a checkpoint, the writes of a task, a long value, or a list of
+deleted checkpoints. The context holds the entries of the latest state. Earlier ones are in the session's changes.
 """
 
 from __future__ import annotations
@@ -45,16 +44,6 @@ def place_of(entry: Entry) -> Place:
     return entry["ns"], entry["id"]
 
 
-def highest_id(entries: Iterable[Entry]) -> str:
-    """The highest id that the checkpoints and bounds among some entries know of."""
-    named = (one for one in entries if one["kind"] in ("checkpoint", "bound"))
-    return max((max(one["id"], one.get("top", "")) for one in named), default="")
-
-
-def lacks_top(entry: Entry) -> bool:
-    return entry["kind"] == "checkpoint" and "top" not in entry
-
-
 def text_of(value: Any) -> str:
     return json.dumps(value, separators=(",", ":"))
 
@@ -69,7 +58,6 @@ class Archive:
         self.tasks: dict[Place, dict[str, Entry]] = {}
         self.continued: set[Place] = set()
         self.deleted: set[Place] = set()
-        self.top = ""  # the highest id of the known checkpoints, and of those before them
         self.size = 0  # characters, about
         self._payloads: dict[str, str] = {}
         self._pieces: dict[str, dict[int, str]] = {}  # of entries that are not whole yet
@@ -126,7 +114,6 @@ class Archive:
         return name
 
     def index(self, name: str, entry: Entry) -> None:
-        self.top = max(self.top, highest_id([entry]))
         if entry["kind"] == "checkpoint":
             place = place_of(entry)
             if self.checkpoints.get(place, entry)["at"] <= entry["at"]:
@@ -147,7 +134,7 @@ class Archive:
     def history(self) -> list[Entry]:
         """The checkpoints that were not deleted, the latest first."""
         kept = (one for place, one in self.checkpoints.items() if place not in self.deleted)
-        return sorted(kept, key=lambda one: (one["id"], one["ns"]), reverse=True)
+        return sorted(kept, key=lambda one: one["id"], reverse=True)
 
     def ancestry(self, entries: Iterable[Entry]) -> set[Place]:
         """Some checkpoints, and all known ones that they continue or replace."""

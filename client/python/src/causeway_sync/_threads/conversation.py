@@ -113,10 +113,6 @@ class Conversation:
             self._join(line)
         return set(known)
 
-    def last_editor(self) -> str:
-        """The latest checkpoint that replaced a message. Earlier checkpoints need the messages' earlier versions."""
-        return max((_edited_by(line.stored) for line in self.lines.values()), default="")
-
     def line(self, name: str) -> Line:
         if name not in self.lines:
             raise Lacking(f"the session lacks the message {name} of the checkpoint")

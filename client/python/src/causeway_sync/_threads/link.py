@@ -21,7 +21,6 @@ from . import legacy
 from .archive import KEY, Lacking, Place, text_of
 from .conversation import Line
 from .messages import Stored, as_first_named
-from .recent import floor_of, take_recent
 from .thread import Draft, Thread, Write, lots
 from .writer import Task
 
@@ -41,13 +40,6 @@ def _warn_once() -> None:
         "the token lacks the role of a message, so new messages of such threads stay inside their checkpoints. "
         "Give the token the roles checkpoint, user, assistant, tool and system"
     )
-
-
-def _slots_of(context: Mapping[str, Any] | None) -> dict[str, Any]:
-    slots = (context or {}).get(KEY) or {}
-    if not isinstance(slots, dict):
-        raise CausewayError(f"the context's key {KEY!r} is reserved for checkpoints")
-    return slots
 
 
 class Link:
@@ -138,7 +130,9 @@ class Link:
 
     def _take(self, context: Mapping[str, Any] | None, thread: Thread | None = None) -> dict[str, str]:
         """Reads the entries in a context or a patch, and returns their names by key."""
-        slots = _slots_of(context)
+        slots = (context or {}).get(KEY) or {}
+        if not isinstance(slots, dict):
+            raise CausewayError(f"the context's key {KEY!r} is reserved for checkpoints")
         (thread or self.thread).note_patch(slots)
         return {key: (thread or self.thread).archive.take(piece) for key, piece in slots.items() if piece}
 
@@ -186,16 +180,6 @@ class Link:
             yield from self._read_changes(calls, self.thread)
             self.thread.whole = True
             yield from self.refresh()  # the history may have gone beyond the state
-
-    def read_recent(self, count: int) -> Steps[str | None]:
-        """Reads the last changes. Returns the id above which the history is then known, or None if there is none."""
-        calls, thread = (yield from self.home.locate()), self.thread
-        page: dict[str, Any] = yield from calls.ask("GET", "changes", query={"last": count, **PAGE})
-        if not page.get("caught_up") or page["changes"][0]["type"] == "open":  # the page is cut, or the thread is short
-            return None
-        recent = take_recent(thread, [_slots_of(change.get("context")) for change in page["changes"]])
-        yield from self.refresh()  # the changes may have gone beyond the state
-        return floor_of(thread, recent) if thread is self.thread else None  # else the session was erased
 
     def _read_changes(self, calls: SessionCalls, thread: Thread) -> Steps[set[str]]:
         names: set[str] = set()

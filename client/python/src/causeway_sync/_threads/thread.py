@@ -9,7 +9,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, TypeAlias
 
-from .archive import KEPT, KEY, PIECE, Archive, Entry, Place, before, highest_id, lacks_top, place_of
+from .archive import KEPT, KEY, PIECE, Archive, Entry, Place, before, place_of
 from .conversation import Conversation
 from .items import item_members
 from .messages import Stored, id_of_copy
@@ -83,29 +83,6 @@ class Thread:
         self._clock = max(time.time_ns() // 1_000_000, self._clock + 1, max(known, default=0) + 1)
         return self._clock
 
-    def top(self) -> Entry:
-        """The member ``top`` of a new checkpoint, or nothing if the history may have a higher id than is known."""
-        return {"top": self.archive.top} if self.knows_top() else {}
-
-    def knows_top(self) -> bool:
-        """Whether no unread checkpoint has a higher id than is known. A key with "-" is of an unfinished write."""
-        in_doubt = any(lacks_top(self.archive.entries[name]) for name in self.live)
-        in_doubt |= any("-" in key for key in self.slots)
-        return self.whole or (bool(self._bounds()) and not in_doubt)
-
-    def _bounds(self) -> list[str]:
-        return [name for name in self.live - self.unsent_entries if self.archive.entries[name]["kind"] == "bound"]
-
-    def _bounds_after(self, added: Sequence[str], live: Sequence[str]) -> list[str]:
-        """The bounds that the context needs beside the ``live`` entries, so that it tells the highest id."""
-        if not self.knows_top():
-            return []
-        entries, bounds = self.archive.entries, self._bounds()
-        top = max(self.archive.top, highest_id(entries[name] for name in added))
-        if bounds and highest_id(entries[name] for name in (*bounds, *live)) >= top:
-            return bounds
-        return [self.archive.pack({"kind": "bound", "id": top, "writer": self.writer})]  # no other session has it
-
     def heads(self, ns: str) -> list[Entry]:
         """The checkpoints that nothing continues or replaces, the latest first."""
         archive = self.archive
@@ -138,7 +115,7 @@ class Thread:
             self.archive.discard(name)
 
     def live_after(self, added: Sequence[str]) -> list[str]:
-        """The entries that the context must hold: the heads, the writes of their tasks, their values, and a bound."""
+        """The entries that the context must hold: the heads, the writes of their tasks, and the values of both."""
         entries = {name: self.archive.entries[name] for name in (*added, *self.live)}
         ended: set[Place] = set()
         heads: dict[Place, str] = {}
@@ -155,8 +132,7 @@ class Thread:
         ended.update([place for place, name in heads.items() if over(("", entries[name].get("root", "")))])
         old = {place_of(one) for one in self.legacy.values()}
         kept = [name for name in tasks if (place := place_of(entries[name])) in heads or place in old]
-        live = self.archive.with_values(one for one in (*kept, *heads.values()) if not over(place_of(entries[one])))
-        return [*live, *self._bounds_after(added, live)]
+        return self.archive.with_values(one for one in (*kept, *heads.values()) if not over(place_of(entries[one])))
 
     def message_writes(self, draft: Draft) -> Iterator[Write]:
         lines = self.conversation.lines

@@ -70,7 +70,6 @@ class Writer:
             metadata = {**metadata, "conflicts": read["conflicts"]}
         entry: Entry = {"kind": "checkpoint", "ns": ns, "id": checkpoint["id"], "at": self.thread.tick()}
         entry["parent"] = None if not parent_id or parent_id.startswith(BEGINNING) else parent_id
-        entry.update(self.thread.top())
         entry.update(checkpoint=values.dump(rest), versions=versions, metadata=values.dump(metadata), values={})
         if "merged" in read:
             entry["merged"] = read["merged"]
