@@ -54,19 +54,21 @@ func FindConflicts(tx session.Tx, space, id string) (records int, _ error) {
 	return records, session.PutHead(tx, space, id, m)
 }
 
-// touchAll touches the records of one kind. It stops at a damaged one, which gets a mark. So the next view meets the
-// damage, and the repair makes all marks.
+// touchAll touches the records of one kind. A damaged one gets a mark, so that the next view meets the damage.
 func (a *applier) touchAll(kind byte) error {
 	prefix := a.key(kind, "")
-	for e, err := range a.Tx.Scan(prefix, nil, false) {
-		if bad, ok := errors.AsType[*session.CorruptError](err); ok && bytes.HasPrefix(bad.Key, prefix) {
-			a.touch(kind, string(bad.Key[len(prefix):]))
-			return nil
+	for from := prefix; from != nil; {
+		scan := a.Tx.Scan(prefix, from, false)
+		from = nil
+		for e, err := range scan {
+			if bad, ok := errors.AsType[*session.CorruptError](err); ok && bytes.HasPrefix(bad.Key, prefix) {
+				e.Key = bad.Key
+				from = append(slices.Clip(bad.Key), 0) // the scan has stopped
+			} else if err != nil {
+				return err
+			}
+			a.touch(kind, string(e.Key[len(prefix):]))
 		}
-		if err != nil {
-			return err
-		}
-		a.touch(kind, string(e.Key[len(prefix):]))
 	}
 	return nil
 }

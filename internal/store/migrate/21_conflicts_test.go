@@ -55,6 +55,20 @@ func TestEarlierConflictsAreMarked(t *testing.T) {
 		}
 	}
 
+	// A damaged ledger must not hide the open approvals behind it.
+	unmark()
+	firstLedger := session.NamedKey(enginetest.Space, "s", session.RecTool, "!")
+	a.Tx.Values[string(firstLedger)] = []byte("damaged")
+	a.Tx.Broken[string(firstLedger)] = true
+	migrate()
+	for key := range want {
+		if _, stored := a.Tx.Values[key]; !stored {
+			t.Errorf("beside a damaged ledger, the migration leaves out the record %q", key)
+		}
+	}
+	delete(a.Tx.Values, string(firstLedger))
+	delete(a.Tx.Broken, string(firstLedger))
+
 	// A damaged record must still lead to a repair.
 	unmark()
 	a.Tx.Broken[string(session.NamedKey(enginetest.Space, "s", session.RecEdits, "m"))] = true
