@@ -2,6 +2,10 @@ package search
 
 import "bytes"
 
+// longPhrase is the length in bytes from which a phrase is counted in the plain text. Counting it word by word could
+// compare the whole phrase at each word of a text.
+const longPhrase = 64
+
 type termCount struct{ term, count int32 }
 
 // countTerms returns how often each term occurs in a text, for those that do.
@@ -20,6 +24,7 @@ func (w *wordReader) count(p packedTexts, entries []entry, terms [][]byte) error
 		return err
 	}
 	read := false
+	var plain []byte
 	for t, term := range terms {
 		if !w.listsWordsOf(term) {
 			continue
@@ -34,9 +39,13 @@ func (w *wordReader) count(p packedTexts, entries []entry, terms [][]byte) error
 		w.countMatchesByWord(term[:first], first == len(term))
 		for i := range entries {
 			var n int32
-			if first == len(term) {
+			switch {
+			case first == len(term):
 				n = w.countWithin(w.texts[i])
-			} else {
+			case len(term) >= longPhrase:
+				plain = w.appendText(plain[:0], w.texts[i])
+				n = int32(bytes.Count(plain, term))
+			default:
 				n = w.countAcross(w.texts[i], first, term[first:])
 			}
 			if n > 0 {

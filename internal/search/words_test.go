@@ -71,7 +71,7 @@ func TestPackedTextsCountAsPlainOnes(t *testing.T) {
 		var terms [][]byte
 		for all := strings.Join(texts, "") + "?"; len(terms) < 16; { // some span two texts, or begin within a character
 			from := random.IntN(len(all))
-			terms = append(terms, []byte(all[from:min(len(all), from+1+random.IntN(12))]), []byte(randomText(random, alphabet, 1+random.IntN(4))))
+			terms = append(terms, []byte(all[from:min(len(all), from+1+random.IntN(1<<random.IntN(9)))]), []byte(randomText(random, alphabet, 1+random.IntN(4))))
 		}
 		checkRecord(t, &words, chunkOf(texts...), terms)
 	}
