@@ -1,4 +1,7 @@
-"""Reads a node's files for a search, as docs/internals/storage.md describes them."""
+"""Reads a node's files for a search, as docs/internals/storage.md describes them.
+
+It does not unpack search records. The end-to-end tests of search look for those.
+"""
 
 import errno
 import os

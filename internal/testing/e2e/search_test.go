@@ -30,7 +30,7 @@ func readable(t *testing.T, data, key string) map[string][]byte {
 			t.Fatal(err)
 		}
 	}
-	for path, content := range contents {
+	for path, content := range contents { // also in what was decrypted
 		contents[path] = append(content, search.TextsIn(content)...)
 	}
 	if streams := filepath.Join(data, "streams"); disk.Exists(streams) {

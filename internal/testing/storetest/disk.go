@@ -15,11 +15,12 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/causeway-sync/causeway/internal/search"
 	"github.com/causeway-sync/causeway/internal/store/kv"
 )
 
 // ReadFiles returns what can be read in each file below a directory, by path: the file's bytes, followed by the plain form
-// of its compressed values. A search of the bytes alone would miss those. The store may be open.
+// of its compressed values and search records. A search of the bytes alone would miss those. The store may be open.
 func ReadFiles(t testing.TB, dir string) map[string][]byte {
 	t.Helper()
 	contents := map[string][]byte{}
@@ -29,6 +30,7 @@ func ReadFiles(t testing.TB, dir string) map[string][]byte {
 			for _, value := range compressedValues(contents[path]) {
 				contents[path] = append(contents[path], value...)
 			}
+			contents[path] = append(contents[path], search.TextsIn(contents[path])...)
 		}
 		if errors.Is(err, fs.ErrNotExist) { // the store has just removed it
 			return nil
