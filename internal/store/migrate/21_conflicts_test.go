@@ -58,7 +58,9 @@ func TestEarlierConflictsAreMarked(t *testing.T) {
 	// A damaged ledger must not hide the open approvals behind it.
 	unmark()
 	firstLedger := session.NamedKey(enginetest.Space, "s", session.RecTool, "!")
-	a.Tx.Values[string(firstLedger)] = []byte("damaged")
+	if err := a.Tx.Put(firstLedger, []byte("damaged")); err != nil {
+		t.Fatal(err)
+	}
 	a.Tx.Broken[string(firstLedger)] = true
 	migrate()
 	for key := range want {
@@ -66,7 +68,9 @@ func TestEarlierConflictsAreMarked(t *testing.T) {
 			t.Errorf("beside a damaged ledger, the migration leaves out the record %q", key)
 		}
 	}
-	delete(a.Tx.Values, string(firstLedger))
+	if err := a.Tx.Delete(firstLedger); err != nil {
+		t.Fatal(err)
+	}
 	delete(a.Tx.Broken, string(firstLedger))
 
 	// A damaged record must still lead to a repair.
