@@ -125,9 +125,12 @@ var actionRows = []struct {
 
 func TestEveryCodeHasADescribedAction(t *testing.T) {
 	t.Parallel()
-	section := actionsSection()
 	for _, k := range problem.Kinds {
-		if !strings.Contains(section, "`"+k.Code+"`") {
+		described := false
+		for _, row := range actionRows {
+			described = described || row.action == k.Action && row.queued == k.Queued
+		}
+		if !described {
 			t.Errorf("%s combines %q with %q, which is not in actionRows", k.Code, k.Action, k.Queued)
 		}
 	}
