@@ -52,6 +52,7 @@ func TestDesk(t *testing.T) {
 	say(t, "POST", hello+"/messages", "agent", `{"role": "assistant", "content": "Anything else?"}`)
 	say(t, "PUT", url(0)+"/links/edge-1", "", `{"up": true}`)
 	ann.sees("has taken over from the assistant")
+	o.sees("without knowing that a person had taken over")
 	o.presses("Hand back")
 	ann.seesNo("has taken over from the assistant")
 	for _, page := range []chatter{o.chatter, ann} {

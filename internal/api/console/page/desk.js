@@ -45,9 +45,13 @@ export class Desk {
     return this.#app.outbox.send(title, (options) => this.#app.client.write({ ...write, ...options })).finally(this.#changed);
   }
 
-  /** The time by the node's clock, which also dates the answers. @param {SessionDocument} about */
+  /**
+   * The time by the node's clock, which also dates the answers. The page's estimate lags by the time that an answer took to
+   * arrive, so the result is at least later than all that the page shows.
+   * @param {SessionDocument} about
+   */
   #now(about) {
-    return new Date(Math.max(this.#app.nodeTime(), Date.parse(about.updated_at))).toISOString();
+    return new Date(Math.max(this.#app.nodeTime(), Date.parse(about.updated_at) + 1)).toISOString();
   }
 
   /** @param {SessionDocument} about */
