@@ -19,7 +19,7 @@ unexport PYTHONDONTWRITEBYTECODE
 
 # uv installs these packages in a tenth of the time that pip takes.
 integrations/assistant/.venv integrations/langgraph/.venv integrations/openai/.venv integrations/python/.venv internal/tool/bench/.venv: %/.venv: %/requirements.txt | client/python/.venv
-	python3 -m venv --without-pip $@
+	python3 -m venv --clear --without-pip $@
 	UV_HTTP_TIMEOUT=180 client/python/.venv/bin/uv pip sync -q --python $@ $<
 	@touch $@
 
@@ -130,7 +130,7 @@ bin/trl/trl/chat_templates: | integrations/llama/.venv
 	integrations/llama/.venv/bin/pip install -q --no-compile --no-deps --target bin/trl trl==1.21.0
 
 integrations/llama/.venv: integrations/llama/requirements.txt
-	python3 -m venv $@
+	python3 -m venv --clear $@
 	$@/bin/pip install -q --no-compile -r $< || { rm -r $@; exit 1; }
 	touch $@
 
@@ -164,7 +164,7 @@ integrations/kafka/jars: integrations/kafka/pom.xml
 
 # The packages that Python programs are run with, none but those of the file.
 %/.venv: %/requirements.txt
-	python3 -m venv $@
+	python3 -m venv --clear $@
 	$@/bin/pip install -q --disable-pip-version-check --no-deps -r $<
 	@touch $@
 
