@@ -952,7 +952,7 @@ async function* socket(node, what, stop, way) {
         else if (ref) yield { type: "open" };
       }
       if (!messages.length && !ended) await new Promise((resolve) => {
-        wake = () => resolve();
+        wake = () => resolve(void 0);
       });
     }
   } finally {
@@ -1720,7 +1720,7 @@ var Answer = class {
     if (this.#done) return;
     let timer;
     await new Promise((resolve) => {
-      this.#endPause = () => resolve();
+      this.#endPause = () => resolve(void 0);
       timer = setTimeout(resolve, ms);
     });
     clearTimeout(timer);

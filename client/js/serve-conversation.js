@@ -81,14 +81,13 @@ export class Conversation {
 
   async #rest(ms, signal) {
     if (this.changed || signal.aborted) return;
-    let timer;
-    await new Promise((resolve) => {
-      this.#endRest = () => resolve();
-      timer = setTimeout(resolve, Math.max(ms, 0));
-      signal.addEventListener("abort", this.#endRest);
-    });
+    const { promise, resolve } = Promise.withResolvers();
+    const timer = setTimeout(resolve, Math.max(ms, 0));
+    this.#endRest = () => resolve(undefined);
+    signal.addEventListener("abort", resolve);
+    await promise;
     clearTimeout(timer);
-    signal.removeEventListener("abort", this.#endRest);
+    signal.removeEventListener("abort", resolve);
   }
 
   #report(what, cause) { this.#settings.onError(new Error(`session ${this.#session.id}: ${what}`, { cause })); }

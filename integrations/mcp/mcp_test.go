@@ -22,7 +22,7 @@ func TestConformance(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			suite := append([]string{"node_modules/" + args[0] + "/dist/index.js", "server", "--url", url}, args[1:]...)
-			out, err := exec.CommandContext(t.Context(), "node_modules/.bin/node", suite...).CombinedOutput()
+			out, err := exec.CommandContext(t.Context(), need.Tool(t, "node"), suite...).CombinedOutput()
 			if t.Logf("%s", out); err != nil {
 				t.Error(err)
 			}

@@ -72,7 +72,7 @@ export class Answer {
     if (this.#done) return;
     let timer;
     await new Promise((resolve) => {
-      this.#endPause = () => resolve();
+      this.#endPause = () => resolve(undefined);
       timer = setTimeout(resolve, ms);
     });
     clearTimeout(timer);

@@ -50,7 +50,7 @@ async function* socket(node, what, stop, way) {
         else if (type !== "ack") yield { type, ...rest };
         else if (ref) yield { type: "open" };
       }
-      if (!messages.length && !ended) await new Promise((resolve) => { wake = () => resolve(); });
+      if (!messages.length && !ended) await new Promise((resolve) => { wake = () => resolve(undefined); });
     }
   } finally {
     clearInterval(timer);
