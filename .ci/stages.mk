@@ -79,7 +79,7 @@ python: client/python/.venv integrations/assistant/.venv
 	client/python/.venv/bin/mypy --config-file judge/pyproject.toml judge
 
 # integrations: tests with large programs of other projects: Kafka, Dapr, Redis clients, proxies (needs root, npm,
-# Python and Java).
+# Python, Java 25 and Maven 3.10).
 integrations: FULL := 1
 integrations: build integrations/js/node_modules integrations/python/.venv integrations/redis/node/node_modules integrations/redis/python/.venv integrations/learning/.venv integrations/models/.venv \
   integrations/openai/.venv integrations/openai/node_modules integrations/kafka/jars integrations/mcp/node_modules .ci/node_modules integrations/langgraph/.venv integrations/langgraph/.sources
@@ -157,9 +157,10 @@ integrations/%/node_modules: integrations/%/package-lock.json
 	npm ci --prefix $(@D) --no-audit --no-fund
 	@touch $@
 
-# A broker of Apache Kafka, for the machine's Java.
+# A broker of Apache Kafka, for Java 25. The jars of an earlier version must not stay on the class path.
 integrations/kafka/jars: integrations/kafka/pom.xml
-	mvn -q -B -f $< dependency:copy-dependencies -DoutputDirectory=jars
+	rm -rf $@
+	mvn -q -B -f $< enforcer:enforce dependency:copy-dependencies -DoutputDirectory=jars
 	@touch $@
 
 # The packages that Python programs are run with, none but those of the file.

@@ -50,7 +50,11 @@ jobs:
       - run: git config --system --add safe.directory '*'
       - uses: actions/setup-node@v5
         with:
-          node-version: 20
+          node-version: 26
+      - if: matrix.stage == 'integrations' # conda-forge can lag behind Maven's releases
+        run: |
+          curl -fsS https://archive.apache.org/dist/maven/maven-3/3.10.3/binaries/apache-maven-3.10.3-bin.tar.gz | tar -xz -C /opt
+          echo /opt/apache-maven-3.10.3/bin >>"$GITHUB_PATH"
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none

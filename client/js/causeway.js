@@ -280,15 +280,10 @@ function checkTimeout(timeout) {
   if (timeout === void 0 || typeof timeout === "number" && timeout >= 0) return;
   throw new RangeError(`timeout is ${timeout}, want 0 or more milliseconds`);
 }
-var callbacks = /* @__PURE__ */ new WeakMap();
 function onAbort(signal, callback) {
-  if (!callbacks.has(signal)) {
-    callbacks.set(signal, /* @__PURE__ */ new Set());
-    signal.addEventListener("abort", () => callbacks.get(signal).forEach((one) => one()), { once: true });
-  }
   if (signal.aborted) callback();
-  else callbacks.get(signal).add(callback);
-  return () => callbacks.get(signal).delete(callback);
+  else signal.addEventListener("abort", callback, { once: true });
+  return () => signal.removeEventListener("abort", callback);
 }
 function until(promise, signal) {
   return new Promise((resolve, reject) => {

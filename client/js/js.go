@@ -9,9 +9,9 @@
 // an entry of its own in localStorage, under its time and key, with the bytes to send, so no page writes over what
 // another one keeps. Every page sends all that it finds there; twice does no harm, as the key is the same, so there
 // are no locks. Writes are calls over HTTP, one after the other for each session. A WebSocket brings changes and
-// signals, since browsers open few connections to one host and event streams would take them; without WebSockets,
-// as in Node 20, an event stream does. An answer counts as an acknowledgement only if it has a version: guest
-// networks answer anything with 200.
+// signals, since browsers open few connections to one host and event streams would take them; behind a proxy
+// that lets no WebSocket through, an event stream does. An answer counts as an acknowledgement only if it has a
+// version: guest networks answer anything with 200.
 package js
 
 import (

@@ -1,6 +1,5 @@
 // Finds the conversations of a space that may need an answer, and attends to each. See docs/develop/serving.md.
 
-import { setMaxListeners } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { WINDOW } from "./agenda.js";
 import { Unavailable } from "./causeway.js";
@@ -39,7 +38,6 @@ class Agent {
     this.settings = settings;
     this.workers = new Slots(settings.concurrency);
     this.signal = AbortSignal.any([this.#end.signal, signal].filter(Boolean));
-    setMaxListeners(2 * MOST_CONVERSATIONS, this.signal);
     this.path = `/v1/spaces/${encodeURIComponent(settings.space)}`;
   }
 

@@ -14,11 +14,11 @@ func TestTypes(t *testing.T) {
 	need.Tool(t, "node")
 	modules := need.Made(t, ".ci/node_modules")
 	for _, args := range [][]string{
-		{"testdata/types.ts", "--allowJs", "--lib", "es2023,dom,dom.iterable", "--typeRoots", "testdata"},
-		{"testdata/types-node.ts", "--lib", "es2023", "--types", "node", "--typeRoots", filepath.Join(modules, "@types")},
+		{"testdata/types.ts", "--allowJs", "--lib", "es2025,dom", "--typeRoots", "testdata"},
+		{"testdata/types-node.ts", "--lib", "es2025", "--types", "node", "--typeRoots", filepath.Join(modules, "@types")},
 	} {
 		dependOn(t, args[0], "src", "causeway.d.ts", "node.d.ts")
-		args = append(args, "--noEmit", "--strict", "--skipDefaultLibCheck", "--target", "es2023", "--module", "nodenext")
+		args = append(args, "--noEmit", "--strict", "--skipDefaultLibCheck", "--target", "es2025", "--module", "nodenext")
 		if out, err := exec.CommandContext(t.Context(), filepath.Join(modules, ".bin", "tsc"), args...).CombinedOutput(); err != nil {
 			t.Errorf("tsc %s: %v\n%s", args[0], err, out)
 		}

@@ -1,6 +1,6 @@
 // A backend that checks a customer's login, and gives page.js a token for that customer's conversation.
 //
-// It needs Node 20.3, and a founded core node with these settings:
+// It needs Node 26, and a founded core node with these settings:
 //
 //   tokens: {require: always}
 //   allow_origins: ["http://127.0.0.1:8080"]

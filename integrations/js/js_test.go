@@ -133,6 +133,6 @@ func TestPackage(t *testing.T) {
 			t.Errorf("%s is not installed: %v, %v", source, at, err)
 		}
 		run(dir, filepath.Join(root, ".ci/node_modules/.bin/tsc"), "--noEmit", "--strict", "--skipLibCheck",
-			"--target", "es2023", "--module", "nodenext", "types.ts")
+			"--target", "es2025", "--module", "nodenext", "types.ts")
 	}
 }

@@ -14,22 +14,14 @@ export function checkTimeout(timeout) {
   throw new RangeError(`timeout is ${timeout}, want 0 or more milliseconds`);
 }
 
-/** @type {WeakMap<AbortSignal, Set<() => void>>} */
-const callbacks = new WeakMap();
-
 /**
- * Calls back when the signal aborts, and returns a function that cancels that. All callbacks of a signal share one listener,
- * because Node 20 warns of many listeners, and its AbortSignal.any leaks memory.
+ * Calls back when the signal aborts, or at once if it has aborted. Returns a function that cancels the callback.
  * @type {(signal: AbortSignal, callback: () => void) => () => void}
  */
 export function onAbort(signal, callback) {
-  if (!callbacks.has(signal)) {
-    callbacks.set(signal, new Set());
-    signal.addEventListener("abort", () => callbacks.get(signal).forEach((one) => one()), { once: true });
-  }
   if (signal.aborted) callback();
-  else callbacks.get(signal).add(callback);
-  return () => callbacks.get(signal).delete(callback);
+  else signal.addEventListener("abort", callback, { once: true });
+  return () => signal.removeEventListener("abort", callback);
 }
 
 /** Waits for a promise until the signal aborts. @type {<T>(promise: T | Promise<T>, signal: AbortSignal) => Promise<T>} */

@@ -140,7 +140,7 @@ func (s *sandbox) scripts(files []string) (results []result) {
 func (s *sandbox) failover(files []string) (results []result) {
 	for _, file := range files {
 		for _, transport := range []string{"websocket", "events"} {
-			failure := s.exec(".", "sh", "-c", `exec "$0" --experimental-websocket "$1" "$CAUSEWAY_CONTROL" "$2" $CAUSEWAY_EDGES`,
+			failure := s.exec(".", "sh", "-c", `exec "$0" "$1" "$CAUSEWAY_CONTROL" "$2" $CAUSEWAY_EDGES`,
 				need.Tool(s.t, "node"), file, transport)
 			results = append(results, result{file + "::" + transport, failure})
 		}
@@ -159,7 +159,7 @@ func (s *sandbox) typeCheck(files []string) (results []result) {
 }
 
 func tscArgs(t *testing.T) []string {
-	return []string{filepath.Join(need.Made(t, ".ci/node_modules"), ".bin", "tsc"), "--noEmit", "--strict", "--target", "es2023", "--module", "nodenext"}
+	return []string{filepath.Join(need.Made(t, ".ci/node_modules"), ".bin", "tsc"), "--noEmit", "--strict", "--target", "es2025", "--module", "nodenext"}
 }
 
 const reportFile = "junit.xml"

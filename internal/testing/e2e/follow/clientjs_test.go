@@ -67,7 +67,7 @@ func TestJavaScriptClient(t *testing.T) {
 	control := httptest.NewServer(d)
 	t.Cleanup(control.Close)
 	for _, way := range []string{"websocket", "events"} {
-		args := append([]string{"--experimental-websocket", "testdata/client.mjs", control.URL, way}, d.urls()...)
+		args := append([]string{"testdata/client.mjs", control.URL, way}, d.urls()...)
 		out, err := exec.CommandContext(t.Context(), node, args...).CombinedOutput()
 		t.Logf("%s:\n%s", way, out)
 		if err != nil {

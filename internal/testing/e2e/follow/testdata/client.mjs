@@ -7,7 +7,6 @@ import { Client, Problem } from "../../../../../client/js/causeway.js";
 
 const [control, way, ...nodes] = process.argv.slice(2);
 if (way === "events") globalThis.WebSocket = undefined;
-else assert.ok(globalThis.WebSocket, "this Node has no WebSocket");
 
 /** Opens or shuts the way to a node, given by its URL or number. */
 async function door(node, up) {
