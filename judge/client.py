@@ -34,7 +34,7 @@ class Request:
         address = path(self.session.split("/")[0] if self.at_endpoint else self.session)
         return address.rpartition("/")[0] if self.kind == "open" else address + self.rest
 
-    def repeated(self) -> "Request":
+    def repeated(self) -> Request:
         """The same request for another node, which may not have all that the client had seen."""
         return replace(self, info=self.info | {"after": []})
 

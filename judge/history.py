@@ -6,7 +6,7 @@ from collections import defaultdict
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any
 
 # In place of an HTTP status.
 UNSENT = -1
@@ -33,8 +33,6 @@ WRITES = (
 READS = ("read", "own", "fetch", "unfollowed")
 
 BEGIN = time.monotonic()
-
-Key = TypeVar("Key")
 
 
 def now() -> float:
@@ -99,7 +97,7 @@ class Event:
 History = list[Event]
 
 
-def group(events: Iterable[Event], key: Callable[[Event], Key]) -> defaultdict[Key, list[Event]]:
+def group[Key](events: Iterable[Event], key: Callable[[Event], Key]) -> defaultdict[Key, list[Event]]:
     groups: defaultdict[Key, list[Event]] = defaultdict(list)
     for event in events:
         groups[key(event)].append(event)

@@ -5,8 +5,6 @@ What the core makes of the updates is compared with Flower's own aggregation. Th
 from E. Alpaydin and C. Kaynak, Optical Recognition of Handwritten Digits, UCI Machine Learning Repository.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import threading

@@ -5,8 +5,6 @@ OPENAI_BASE_URL. They make their clients with the examples of the manual. Their 
 or the headers, in the chats that have those.
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 import re

@@ -1,7 +1,5 @@
 """The nodes and the scripted models that openai_test.go starts. A scripted answer quotes the history."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """The three ways in which the OpenAI Agents SDK keeps a history at a server, and our adapters on such a history."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import AsyncIterator
 from contextlib import nullcontext

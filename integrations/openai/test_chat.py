@@ -1,7 +1,5 @@
 """Chat Completions and embeddings with OpenAI's Python SDK."""
 
-from __future__ import annotations
-
 import uuid
 
 import pytest

@@ -1,7 +1,5 @@
 """A LangGraph thread that began at the OpenAI endpoint."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

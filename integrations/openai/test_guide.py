@@ -1,7 +1,5 @@
 """The advice of the guide on the OpenAI endpoint, run with the guide's own examples."""
 
-from __future__ import annotations
-
 import re
 import uuid
 from pathlib import Path

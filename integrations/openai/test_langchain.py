@@ -1,7 +1,5 @@
 """LangChain without an agent. clients.py has its agents."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

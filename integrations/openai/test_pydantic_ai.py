@@ -1,7 +1,5 @@
 """Pydantic AI, with the history at the node."""
 
-from __future__ import annotations
-
 import asyncio
 
 import pytest

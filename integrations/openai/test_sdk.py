@@ -1,7 +1,5 @@
 """OpenAI's Python SDK, with only the base URL and the key changed."""
 
-from __future__ import annotations
-
 import openai
 import pytest
 from openai import OpenAI

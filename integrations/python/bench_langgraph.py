@@ -3,8 +3,6 @@
 Usage: bench_langgraph.py CAUSEWAY (the program; a core node and an edge are started on loopback)
 """
 
-from __future__ import annotations
-
 import json
 import random
 import socket

@@ -5,8 +5,6 @@ turns, so the histories grow alike: "messages" is their mean length. The first r
 The token is taken from CAUSEWAY_TOKEN. The result is JSON, with the medians of the rounds.
 """
 
-from __future__ import annotations
-
 import argparse
 import asyncio
 import json

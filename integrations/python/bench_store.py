@@ -3,8 +3,6 @@
 Usage: bench_store.py CAUSEWAY [--users N] [--port FIRST]. It starts two clusters, and asks them in turns.
 """
 
-from __future__ import annotations
-
 import argparse
 import os
 import random

@@ -4,8 +4,6 @@ Needs a running `causeway dev`, and: pip install onnxruntime "tokenizers>=1" hug
 CAUSEWAY_EDGES and CAUSEWAY_CONTROL name the cluster's two edges and its control address.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Sequence
 from functools import cache

@@ -1,7 +1,5 @@
 """The cluster that the tests run beside: see Program in internal/testing/e2e/e2etest."""
 
-from __future__ import annotations
-
 import json
 import os
 from collections.abc import Iterator

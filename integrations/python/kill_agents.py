@@ -3,8 +3,6 @@
 PYTHONPATH=client/python/src python integrations/python/kill_agents.py http://127.0.0.1:7101 http://127.0.0.1:7102
 """
 
-from __future__ import annotations
-
 import argparse
 import asyncio
 import json

@@ -1,7 +1,5 @@
 """The adapters for Python and for JavaScript read each other's conversations, tool calls included."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import subprocess

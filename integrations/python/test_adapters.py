@@ -1,7 +1,5 @@
 """What holds for all adapters: ids, labels and expiry, connections."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import os

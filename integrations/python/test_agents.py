@@ -1,7 +1,5 @@
 """Agents of LangChain's create_agent: served by one line, with claimed tools, and under random faults."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import random

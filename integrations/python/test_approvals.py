@@ -1,7 +1,5 @@
 """Approvals that last, resumes that run or raise, and handlers that a user wrote."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """A get of the LangGraph store downloads what it returns, not all that its session has collected."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Staff decide by one request, and the run goes on: with `serve` and LangGraph, and with the Agents SDK."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager

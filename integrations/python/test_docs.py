@@ -1,7 +1,5 @@
 """The Python programs of the manual print what the pages say."""
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

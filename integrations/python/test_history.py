@@ -1,7 +1,5 @@
 """The histories that a client keeps are what a fresh read gives, and make a turn cost the same at any length."""
 
-from __future__ import annotations
-
 import os
 import time
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """Photos reach the models of the adapters as pictures, and a takeover silences those models."""
 
-from __future__ import annotations
-
 import base64
 import json
 from typing import Any

@@ -1,7 +1,5 @@
 """A paused run resumes on the state at which it paused, and later messages are answered afterwards."""
 
-from __future__ import annotations
-
 import asyncio
 import hashlib
 from typing import Annotated, TypedDict

@@ -1,7 +1,5 @@
 """Streams, serving and takeover at two real edges. Each test serves only the sessions with its own label."""
 
-from __future__ import annotations
-
 import asyncio
 import threading
 import time

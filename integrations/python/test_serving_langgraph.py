@@ -1,7 +1,5 @@
 """The serving helper with a graph whose saver stores the answers."""
 
-from __future__ import annotations
-
 import asyncio
 from typing import Any
 

@@ -1,7 +1,5 @@
 """LangGraph's memory that threads share: CausewayStore beside LangGraph's own store."""
 
-from __future__ import annotations
-
 import random
 import time
 from typing import Any

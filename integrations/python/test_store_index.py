@@ -1,7 +1,5 @@
 """The LangGraph store with vectors: search by meaning, cuts, other models, expiry, erasure and earlier data."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 import os

@@ -1,7 +1,5 @@
 """The values that two sites gave one key of LangGraph's store."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable
 from typing import Any

@@ -1,7 +1,5 @@
 """Today's stores read what 0.2.0 wrote, take turns with 0.7.0, and work with a token without "memory"."""
 
-from __future__ import annotations
-
 import importlib
 import json
 import os

@@ -1,7 +1,5 @@
 """Runs the stories of client/testdata/threads.json, which the checkpointer for JavaScript runs too."""
 
-from __future__ import annotations
-
 import json
 import operator
 from pathlib import Path

@@ -1,7 +1,5 @@
 """A LangGraph thread is a conversation: other programs read and write it, and cuts are merged."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import operator

@@ -1,7 +1,5 @@
 """Threads that the releases 0.2.0 and 0.7.0 wrote, and tokens that lack roles."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

@@ -1,5 +1,3 @@
-from __future__ import annotations
-
 from causeway_sync import Client
 
 from conftest import EDGES

@@ -1,7 +1,5 @@
 """The calls for staff, and erasure in all spaces."""
 
-from __future__ import annotations
-
 import pytest
 from causeway_sync import AsyncClient, AsyncTurn, Client, Problem, taken_over, unanswered
 

@@ -28,7 +28,7 @@ def replace_file(path: Path, text: str) -> None:
 
 
 class Node:
-    def __init__(self, cluster: "Cluster", role: str) -> None:
+    def __init__(self, cluster: Cluster, role: str) -> None:
         self.cluster, self.role, self.name = cluster, role, role + "-1"
         self.data = cluster.directory / self.name
         self.port = cluster.ports.take()

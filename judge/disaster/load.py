@@ -16,7 +16,7 @@ PAUSE = {SMALL: 0.05, LARGE: 2.0}  # seconds between two writes, on average
 
 @dataclass
 class Write:
-    writer: "Writer"
+    writer: Writer
     id: str
     content: str
     level: str  # that the answer names

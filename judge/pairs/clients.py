@@ -46,7 +46,7 @@ class Client:
         for _ in range(2 if method == "GET" else 1):
             try:
                 return self.exchange("\r\n".join(lines).encode() + data)
-            except (OSError, ValueError):
+            except OSError, ValueError:
                 self.own.streams.pop("http", None)
         return 0, {}
 

@@ -16,7 +16,7 @@ from judge.system import PATIENCE, TIED, NoVerdictError, run, until
 
 
 class Node(Client):
-    def __init__(self, cluster: "Cluster", role: str, name: str) -> None:
+    def __init__(self, cluster: Cluster, role: str, name: str) -> None:
         super().__init__(cluster.ports.take(), cluster.ports.take())
         self.cluster, self.role, self.name, self.data = cluster, role, name, f"{cluster.dir}/{name}"
         self.nats, self.peers = cluster.ports.take(), cluster.ports.take()

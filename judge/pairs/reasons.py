@@ -16,7 +16,7 @@ class Entry(NamedTuple):
     def __str__(self) -> str:
         return f"[{self.release}] {self.place}: {self.change}"
 
-    def excuses(self, found: "Entry") -> bool:
+    def excuses(self, found: Entry) -> bool:
         places = ".*".join(re.escape(part) for part in self.place.split("*"))
         return (self.release, self.change) == (found.release, found.change) and bool(re.fullmatch(places, found.place))
 

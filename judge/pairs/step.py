@@ -52,7 +52,7 @@ class Step:
         self.session = ""  # in a shop: the session that it changed
 
     @property
-    def original(self) -> "Step":
+    def original(self) -> Step:
         return self.first or self
 
     @property
@@ -79,11 +79,11 @@ class Step:
         """Whether it removed something in this way."""
         return not self.idle and any(way == how for way, _ in self.original.removed)
 
-    def beside(self, others: Iterable["Step"]) -> bool:
+    def beside(self, others: Iterable[Step]) -> bool:
         """Whether one of the others is concurrent with it."""
         return any(e is not self and not self.saw(e) and not e.saw(self) for e in others)
 
-    def saw(self, other: "Step") -> bool:
+    def saw(self, other: Step) -> bool:
         """Exact, because sites are either cut off or take turns, and all sync between rounds."""
         return other.round < self.round or ((other.round, other.site) == (self.round, self.site) and other.n < self.n)
 
@@ -144,7 +144,7 @@ class Step:
         else:
             self.http(method, self.path + rest, body)
 
-    def repeat(self, first: "Step") -> None:
+    def repeat(self, first: Step) -> None:
         self.first, self.idle = first, any(self.saw(e) for e in self.script.done if first in (e, e.first))
         says_age = self.script.says_age and first.can_say_age and self.rng.random() < 0.8
 
@@ -155,7 +155,7 @@ class Step:
 
         until(is_answered)
 
-    def send_again(self, first: "Step", says_age: bool) -> None:
+    def send_again(self, first: Step, says_age: bool) -> None:
         if not says_age:
             self.send(*first.request)
             return

@@ -49,7 +49,7 @@ class Machine:
         (self.directory / "disk/etc/sudoers.d" / USER).write_text(f"{USER} ALL=(ALL:ALL) NOPASSWD: ALL\n")
 
     @contextmanager
-    def running(self) -> Iterator["Machine"]:
+    def running(self) -> Iterator[Machine]:
         with control_group(self.name) as self.group:
             self.boot()
             run(*self.enter(), "useradd", "--create-home", "--shell", "/bin/bash", USER)

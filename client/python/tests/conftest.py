@@ -1,5 +1,3 @@
-from __future__ import annotations
-
 import pytest
 
 from causeway_sync import _core

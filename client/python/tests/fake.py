@@ -1,7 +1,5 @@
 """Servers that stand for nodes, and for others in their place."""
 
-from __future__ import annotations
-
 import json
 import threading
 from collections.abc import Callable, Iterator

@@ -1,7 +1,5 @@
 """The pace of an answer's signals."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Both clients do what client/testdata/attempts.json says, as those in Go and JavaScript do."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 from contextlib import ExitStack

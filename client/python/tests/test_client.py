@@ -1,7 +1,6 @@
-from __future__ import annotations
-
 import inspect
 import json
+from annotationlib import Format
 from email.utils import formatdate
 
 import pytest
@@ -15,7 +14,10 @@ def test_both_clients_have_the_same_methods() -> None:
         methods = [{name for name in vars(kind) if not name.startswith("_")} for kind in (one, other)]
         assert methods[0] - {"close"} == methods[1] - {"aclose"}
         for name in methods[0] - {"close", "node", "id"}:
-            taken = [list(inspect.signature(getattr(kind, name)).parameters.values()) for kind in (one, other)]
+            signatures = [
+                inspect.signature(getattr(kind, name), annotation_format=Format.STRING) for kind in (one, other)
+            ]
+            taken = [list(signature.parameters.values()) for signature in signatures]
             assert taken[0] == taken[1], name
 
 

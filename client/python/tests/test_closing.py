@@ -1,7 +1,5 @@
 """What closing a blocking client does to the threads that follow with it."""
 
-from __future__ import annotations
-
 import os
 import threading
 from concurrent.futures import ThreadPoolExecutor

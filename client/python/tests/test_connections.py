@@ -1,11 +1,12 @@
 """Connections outlast a model's answer."""
 
-from __future__ import annotations
-
+import asyncio
+import gc
 import os
 import socket
 import time
 from collections.abc import Iterator
+from contextlib import closing
 from unittest.mock import Mock
 
 import pytest
@@ -42,3 +43,21 @@ def test_a_forked_process_has_its_own_connections(url: str, monkeypatch: pytest.
         parent, child = client.call("GET", "/a"), os.getpid() + 1
         monkeypatch.setattr(os, "getpid", lambda: child)
         assert parent != client.call("GET", "/a") == client.call("GET", "/a")
+
+
+async def test_a_collected_client_closes_its_connection(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(_http, "IDLE", 3600)
+    closed = asyncio.Event()
+
+    async def answer(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+        await reader.readuntil(b"\r\n\r\n")
+        writer.write(b"HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nContent-Length: 2\r\n\r\n{}")
+        await reader.read()
+        writer.close()
+        closed.set()
+
+    node = await asyncio.start_server(answer, "127.0.0.1", 0)
+    with closing(node):
+        await AsyncClient(f"http://127.0.0.1:{node.sockets[0].getsockname()[1]}", aiohttp=True).call("GET", "/a")
+        gc.collect()
+        await asyncio.wait_for(closed.wait(), 20)

@@ -1,7 +1,5 @@
 """Both outboxes keep what they took, whatever happens to tokens, callbacks and other workers."""
 
-from __future__ import annotations
-
 import asyncio
 import inspect
 import json

@@ -1,7 +1,5 @@
 """A level of durability that the caller named and did not get is an error."""
 
-from __future__ import annotations
-
 import pickle
 from collections.abc import Iterator
 from pathlib import Path

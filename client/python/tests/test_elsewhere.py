@@ -1,7 +1,5 @@
 """What the client does at nodes of a region that lacks the space."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """Deadlines, tokens and versions when a client changes its node."""
 
-from __future__ import annotations
-
 import asyncio
 import pickle
 import threading

@@ -1,7 +1,5 @@
 """Answers that a kept history must not outlive. integrations/python compares histories at real nodes."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

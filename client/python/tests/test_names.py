@@ -1,7 +1,5 @@
 """The cases of client/testdata/names.json, which hold the adapters of both languages to the same sessions."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The options ``token_file`` and ``space`` of the clients."""
 
-from __future__ import annotations
-
 import asyncio
 from pathlib import Path
 

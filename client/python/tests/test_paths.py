@@ -1,7 +1,5 @@
 """No name leads a call to another path."""
 
-from __future__ import annotations
-
 import inspect
 from collections.abc import AsyncIterator, Callable, Iterator
 from typing import Any

@@ -1,7 +1,5 @@
 """A search has its query in the body, and fails over."""
 
-from __future__ import annotations
-
 import json
 from datetime import UTC, datetime
 from typing import Any

@@ -1,7 +1,5 @@
 """The cases of client/testdata/serving.json, and how a listener puts streams together."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The outbox's files under the rules of Windows, which are imitated here."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 from unittest.mock import DEFAULT, Mock

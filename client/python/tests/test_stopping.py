@@ -1,7 +1,5 @@
 """What the clients do when a node stops, of this version or an earlier one."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

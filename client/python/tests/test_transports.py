@@ -1,7 +1,5 @@
 """An `AsyncClient` behaves the same with httpx2 and with aiohttp."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import socket

@@ -1,7 +1,5 @@
 """A file of certificates is read as Windows saves it."""
 
-from __future__ import annotations
-
 import ssl
 from pathlib import Path
 

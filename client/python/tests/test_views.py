@@ -1,7 +1,5 @@
 """An append gives the model view, as in the other languages."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

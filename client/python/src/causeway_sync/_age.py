@@ -3,8 +3,6 @@
 Too high an age could lose a new write, so each doubt gives a lower age.
 """
 
-from __future__ import annotations
-
 import secrets
 import time
 from dataclasses import dataclass, field

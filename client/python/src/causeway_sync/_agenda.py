@@ -1,7 +1,5 @@
 """Decides what an agent has to do in a conversation. It does no IO; client/testdata/serving.json has the cases."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 

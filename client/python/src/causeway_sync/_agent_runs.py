@@ -1,7 +1,5 @@
 """Keeps the paused runs of the Agents SDK in their session, and resumes them: see docs/integrate/openai-agents.md."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 import secrets

@@ -3,8 +3,6 @@
 The state names the session's items and has no copies of them, so a redaction leaves none behind.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping, Sequence
 from typing import Any

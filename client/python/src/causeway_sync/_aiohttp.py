@@ -1,12 +1,12 @@
 """Makes the calls of an `AsyncClient` with aiohttp, which needs less processor time than httpx2."""
 
-from __future__ import annotations
-
+import asyncio
 import socket
 import ssl
+import sys
 import time
 import weakref
-from collections.abc import AsyncGenerator, Sequence
+from collections.abc import AsyncGenerator, Awaitable, Sequence
 from urllib.parse import quote, urlsplit
 from urllib.request import getproxies, proxy_bypass
 
@@ -39,7 +39,7 @@ class Connections:
     def __init__(self, nodes: Sequence[str], verify: ssl.SSLContext | bool) -> None:
         self._nodes = set(filter(is_plain, nodes))
         self._verify = verify
-        self._life: AsyncGenerator[aiohttp.ClientSession, None] | None = None
+        self._life: AsyncGenerator[aiohttp.ClientSession] | None = None
         self._session: aiohttp.ClientSession | None = None
 
     def takes(self, node: str, content: bytes | None) -> bool:
@@ -52,7 +52,7 @@ class Connections:
         """Makes a request with the cookies of httpx2, so that a balancer takes both libraries for one client."""
         if not self._session or self._session.closed:
             self._life = _session_of_loop(self._verify)
-            self._session = await anext(self._life)
+            self._session = await _start_generator(self._life)
             weakref.finalize(self, self._session.detach)  # or aiohttp logs an error for a client that was not closed
         headers = step.headers()
         if token:
@@ -90,7 +90,26 @@ def _socket(address: aiohttp.AddrInfoType) -> socket.socket:
     return connection
 
 
-async def _session_of_loop(verify: ssl.SSLContext | bool) -> AsyncGenerator[aiohttp.ClientSession, None]:
+def _start_generator[T](generator: AsyncGenerator[T]) -> Awaitable[T]:
+    """Like ``anext``, but a generator that is collected causes no warning if its event loop never runs again.
+
+    asyncio's own finalizer calls ``aclose`` at once, and Python warns if nobody awaits the result.
+    """
+    loop = asyncio.get_running_loop()
+
+    def close_in_loop(collected: AsyncGenerator[T]) -> None:
+        if not loop.is_closed():
+            loop.call_soon_threadsafe(lambda: loop.create_task(collected.aclose()))
+
+    hooks = sys.get_asyncgen_hooks()
+    sys.set_asyncgen_hooks(finalizer=close_in_loop)
+    try:
+        return anext(generator)  # the generator keeps the finalizer of its first step
+    finally:
+        sys.set_asyncgen_hooks(*hooks)
+
+
+async def _session_of_loop(verify: ssl.SSLContext | bool) -> AsyncGenerator[aiohttp.ClientSession]:
     """A generator, because an event loop closes its generators before it ends."""
     async with _Connector(ssl=verify, limit=0, keepalive_timeout=_http.IDLE, socket_factory=_socket) as connector:
         yield aiohttp.ClientSession(

@@ -1,7 +1,5 @@
 """Streams an answer while it is written, and then stores it as a message."""
 
-from __future__ import annotations
-
 import asyncio
 import logging
 import secrets
@@ -10,7 +8,7 @@ from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from typing import Any, Protocol, Self
 
-from ._core import Refused, Steps, T
+from ._core import Refused, Steps
 from ._errors import CausewayError, Problem, Unreachable
 from ._session import SessionCalls
 from ._types import Message
@@ -26,13 +24,13 @@ log = logging.getLogger("causeway_sync")
 class _Session(Protocol):
     _calls: SessionCalls
 
-    def _run(self, steps: Steps[T]) -> T: ...
+    def _run[T](self, steps: Steps[T]) -> T: ...
 
 
 class _AsyncSession(Protocol):
     _calls: SessionCalls
 
-    async def _run(self, steps: Steps[T]) -> T: ...
+    async def _run[T](self, steps: Steps[T]) -> T: ...
 
 
 def say(calls: SessionCalls, signal: Mapping[str, Any]) -> Steps[CausewayError | None]:

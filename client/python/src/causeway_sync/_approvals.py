@@ -1,16 +1,14 @@
 """The approvals of a session: what a person is asked to allow, the decisions, and what came of them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
-from typing import Any, Literal, NotRequired, TypeAlias, TypedDict
+from typing import Any, Literal, NotRequired, TypedDict
 
 from ._core import Steps
 from ._errors import Problem
 from ._session import SessionCalls
 
-Verdict: TypeAlias = Literal["approve", "change", "refuse"]
-State: TypeAlias = Literal["ran", "refused", "dropped"]
+type Verdict = Literal["approve", "change", "refuse"]
+type State = Literal["ran", "refused", "dropped"]
 
 # The tool of a claim that names a call and its message. A site that stored the call during a cut decides such a claim.
 CALL_CLAIM = "langgraph.call"

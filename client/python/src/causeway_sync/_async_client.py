@@ -1,7 +1,5 @@
 """The client for programs with an event loop. What the methods do is said once, at those of `_client`."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 from collections.abc import AsyncIterator, Awaitable, Callable, Mapping

@@ -1,7 +1,5 @@
 """The calls on one session, to be awaited. `Session` documents the methods."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator, Mapping, Sequence
 from typing import Any, Literal
 
@@ -9,7 +7,7 @@ from . import _approvals, _history, _takeover, _waiting
 from ._answer import AsyncAnswer
 from ._approvals import Approval, State, Verdict
 from ._async_transport import AsyncTransport
-from ._core import NotDurable, Steps, T
+from ._core import NotDurable, Steps
 from ._follow import Follower
 from ._session import SessionCalls, view_query
 from ._types import (
@@ -202,5 +200,5 @@ class AsyncSession:
     def follow(self, since: str = "") -> AsyncIterator[Change]:
         return self._client._follow(Follower.of_session(self._calls, since).run())
 
-    async def _run(self, steps: Steps[T]) -> T:
+    async def _run[T](self, steps: Steps[T]) -> T:
         return await self._client._run(steps)

@@ -1,7 +1,5 @@
 """Carries out requests, pauses and event streams in an event loop."""
 
-from __future__ import annotations
-
 import asyncio
 import inspect
 import threading
@@ -14,9 +12,10 @@ import httpx2
 
 from . import _http
 from ._blocking_transport import BlockingTransport
-from ._core import Ask, Outcome, Pause, Steps, T, log
+from ._core import Ask, Outcome, Pause, Steps, log
 from ._errors import CausewayError
 from ._follow import SILENCE, Event, Following, Found, Hear, Listen
+from ._http import Setup
 from ._lanes import Lanes
 from ._types import Change, Heard
 
@@ -29,7 +28,7 @@ LARGE = 2 << 20  # bytes of a body that every node reads
 class AsyncTransport:
     """The connections of `AsyncClient`."""
 
-    def __init__(self, setup: _http.Setup, aiohttp: bool | None = None) -> None:
+    def __init__(self, setup: Setup, aiohttp: bool | None = None) -> None:
         self._setup, self._core = setup, setup.core
         self._pools: dict[asyncio.AbstractEventLoop, Lanes] = {}  # a connection belongs to one event loop
         self._aiohttp: type[Connections] | None = None
@@ -60,7 +59,7 @@ class AsyncTransport:
                 self._twin = BlockingTransport(self._setup)
             return self._twin
 
-    async def _run(self, steps: Steps[T]) -> T:
+    async def _run[T](self, steps: Steps[T]) -> T:
         got: Outcome = None
         while True:
             try:
@@ -110,7 +109,7 @@ class AsyncTransport:
                 if event["type"] == "change":
                     yield event["change"]
 
-    async def _listen(self, steps: Following) -> AsyncGenerator[Heard, None]:
+    async def _listen(self, steps: Following) -> AsyncGenerator[Heard]:
         got: Outcome | Event = None
         stream, closes = _Stream(self), self._closes
         try:

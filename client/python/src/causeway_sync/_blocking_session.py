@@ -1,7 +1,5 @@
 """The calls on one session, for programs without an event loop."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, Literal
 
@@ -9,7 +7,7 @@ from . import _approvals, _history, _takeover, _waiting
 from ._answer import Answer
 from ._approvals import Approval, State, Verdict
 from ._blocking_transport import BlockingTransport
-from ._core import NotDurable, Steps, T
+from ._core import NotDurable, Steps
 from ._follow import Follower
 from ._session import SessionCalls, view_query
 from ._types import (
@@ -269,5 +267,5 @@ class Session:
         """
         return self._client._follow(Follower.of_session(self._calls, since).run())
 
-    def _run(self, steps: Steps[T]) -> T:
+    def _run[T](self, steps: Steps[T]) -> T:
         return self._client._run(steps)

@@ -1,7 +1,5 @@
 """Carries out requests, pauses and event streams with blocking calls."""
 
-from __future__ import annotations
-
 import os
 import threading
 import time
@@ -12,10 +10,11 @@ from contextlib import closing
 import httpx2
 
 from . import _http
-from ._core import Ask, Outcome, Pause, Reply, Steps, T, log
+from ._core import Ask, Outcome, Pause, Reply, Steps, log
 from ._deadline import Deadline
 from ._errors import CausewayError, Unreachable
 from ._follow import Event, Following, Found, Hear, Listen
+from ._http import Setup
 from ._sockets import Sockets
 from ._types import Change, Heard
 
@@ -23,7 +22,7 @@ from ._types import Change, Heard
 class BlockingTransport:
     """The connections of `Client`."""
 
-    def __init__(self, setup: _http.Setup) -> None:
+    def __init__(self, setup: Setup) -> None:
         self._setup, self._core = setup, setup.core
         self._pool, self._process = httpx2.Client(**setup.options), os.getpid()
         self._sockets = Sockets()
@@ -47,7 +46,7 @@ class BlockingTransport:
         request.extensions["trace"] = self._sockets.trace
         return pool.send(request, stream=True)
 
-    def _run(self, steps: Steps[T]) -> T:
+    def _run[T](self, steps: Steps[T]) -> T:
         got: Outcome = None
         while True:
             try:
@@ -105,7 +104,7 @@ class BlockingTransport:
                 if event["type"] == "change":
                     yield event["change"]
 
-    def _listen(self, steps: Following) -> Generator[Heard, None, None]:
+    def _listen(self, steps: Following) -> Generator[Heard]:
         got: Outcome | Event = None
         stream = _Stream(self)
         try:

@@ -1,12 +1,10 @@
 """Carries the same steps out with and without an event loop, for adapters that offer both."""
 
-from __future__ import annotations
-
 import asyncio
 
 from ._async_client import AsyncClient
 from ._client import Client
-from ._core import Core, Outcome, Pause, Steps, T
+from ._core import Core, Outcome, Pause, Steps
 
 
 class Both:
@@ -16,11 +14,11 @@ class Both:
         self.core: Core = client._core
         self._client = client
 
-    def run(self, steps: Steps[T]) -> T:
+    def run[T](self, steps: Steps[T]) -> T:
         client = self._client
         return (client if isinstance(client, Client) else client._blocking())._run(steps)
 
-    async def run_async(self, steps: Steps[T]) -> T:
+    async def run_async[T](self, steps: Steps[T]) -> T:
         client = self._client
         if isinstance(client, AsyncClient):
             return await client._run(steps)

@@ -1,7 +1,5 @@
 """Works out which messages a new history of items replaces, and which of them it keeps."""
 
-from __future__ import annotations
-
 import json
 from collections import Counter
 from collections.abc import Iterable, Sequence

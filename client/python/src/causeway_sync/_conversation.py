@@ -1,7 +1,5 @@
 """Answers the open questions of one conversation, or stands by for another agent. See docs/develop/serving.md."""
 
-from __future__ import annotations
-
 import asyncio
 import math
 import time

@@ -4,8 +4,6 @@ What takes time is written as generators: they yield what is to be done, such as
 of it, and return the result. `Client` and `AsyncClient` carry the same generators out.
 """
 
-from __future__ import annotations
-
 import json
 import logging
 import math
@@ -15,7 +13,7 @@ import secrets
 from collections.abc import Awaitable, Callable, Generator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import lru_cache
-from typing import Any, Protocol, TypeAlias, TypeVar
+from typing import Any, Protocol
 from urllib.parse import urlsplit
 from weakref import WeakSet
 
@@ -29,8 +27,7 @@ from ._sightings import Sightings
 
 log = logging.getLogger("causeway_sync")
 
-T = TypeVar("T")
-Token: TypeAlias = str | Callable[[], str | Awaitable[str]] | None
+type Token = str | Callable[[], str | Awaitable[str]] | None
 
 FIRST_PAUSE = 0.05  # seconds
 LONGEST_PAUSE = 2.0
@@ -170,8 +167,8 @@ class Reply:
         )
 
 
-Outcome: TypeAlias = Reply | CausewayError | None
-Steps: TypeAlias = Generator[Ask | Pause, Outcome, T]
+type Outcome = Reply | CausewayError | None
+type Steps[T] = Generator[Ask | Pause, Outcome, T]
 
 
 class Backlog(Protocol):

@@ -1,7 +1,5 @@
 """Decides how long one attempt may take. It does no IO."""
 
-from __future__ import annotations
-
 import re
 import time
 from collections.abc import Mapping

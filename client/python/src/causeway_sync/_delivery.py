@@ -1,7 +1,5 @@
 """Sends the queues of an outbox, as steps that either outbox carries out; see `_core`."""
 
-from __future__ import annotations
-
 import asyncio
 import math
 import secrets

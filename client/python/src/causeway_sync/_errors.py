@@ -1,7 +1,5 @@
 """Errors that calls raise."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -1,20 +1,18 @@
 """Gets the parts that a model takes for the files of a session, as steps; see `_core`. The node decides their form."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Sequence
 from copy import deepcopy
 from dataclasses import replace
-from typing import Any, Literal, NamedTuple, TypeAlias, cast
+from typing import Any, Literal, NamedTuple, cast
 
 from ._core import Steps, log
 from ._errors import Problem
 from ._session import SessionCalls
 
-Api: TypeAlias = Literal["openai", "responses"]
-Part: TypeAlias = dict[str, Any]
+type Api = Literal["openai", "responses"]
+type Part = dict[str, Any]
 
 FILE_ID = re.compile(r"sha256-[0-9a-f]{64}")
 MOST_BYTES = 32 << 20  # of the parts of one history: the base64 of the 24 MiB that a model view has at most

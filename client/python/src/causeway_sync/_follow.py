@@ -1,11 +1,9 @@
 """Follows a session or a space over several nodes. It does no IO; see `_core`."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Generator
 from dataclasses import dataclass
-from typing import Any, TypeAlias
+from typing import Any
 from urllib.parse import urlencode
 
 from ._core import (
@@ -63,7 +61,7 @@ class Found:
     heard: Heard
 
 
-Following: TypeAlias = Generator[Ask | Pause | Listen | Hear | Found, Outcome | Event, None]
+type Following = Generator[Ask | Pause | Listen | Hear | Found, Outcome | Event]
 
 
 class Silent(Unreachable):

@@ -1,7 +1,5 @@
 """Answers the turns of `serve` with a compiled graph: see docs/develop/serving.md."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable, Mapping
 from typing import Any, cast, overload
 

@@ -4,8 +4,6 @@ Without that version, a worker at another node could store the next message befo
 the session would branch. Sessions share 4,096 files, which are not synced. A lost or damaged record holds nothing up.
 """
 
-from __future__ import annotations
-
 import secrets
 import time
 from pathlib import Path

@@ -1,14 +1,12 @@
 """Reads a history once, and then only its changes, as steps; see `_core`. docs/reference/clients.md has the rules."""
 
-from __future__ import annotations
-
 import marshal
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 from itertools import pairwise
-from typing import Any, Generic, cast
+from typing import Any, cast
 
-from ._core import Steps, T
+from ._core import Steps
 from ._errors import CausewayError
 from ._kept import History, Place
 from ._missing import incomplete
@@ -24,7 +22,7 @@ UNKEPT = ("durability", "depth", "children")  # these change without a change of
 
 
 @dataclass(frozen=True)
-class View(Generic[T]):
+class View[T]:
     """How a reader wants a history: in which order, and which JSON values it makes of each message."""
 
     tree: bool
@@ -44,7 +42,7 @@ class Doubt(CausewayError):
     """Something else than an append may have happened."""
 
 
-def read(calls: SessionCalls, view: View[T], last: int | None) -> Steps[list[T]]:
+def read[T](calls: SessionCalls, view: View[T], last: int | None) -> Steps[list[T]]:
     """The last values of a session, or all. They are the caller's to change."""
     if last is not None and last < 1:
         raise ValueError(f"last is {last}, want 1 or more")
@@ -86,7 +84,7 @@ def _suffices(history: History, last: int | None) -> bool:
     return history.whole or (last is not None and last <= len(history.values))
 
 
-def _read_anew(calls: SessionCalls, view: View[T], last: int | None) -> Steps[History]:
+def _read_anew[T](calls: SessionCalls, view: View[T], last: int | None) -> Steps[History]:
     """Reads pages from the end on.
 
     The version is that of the last message: a node that shows a message has all that its author had seen.
@@ -112,7 +110,7 @@ def _read_anew(calls: SessionCalls, view: View[T], last: int | None) -> Steps[Hi
     return history
 
 
-def _updated(calls: SessionCalls, view: View[T], old: History) -> Steps[History]:
+def _updated[T](calls: SessionCalls, view: View[T], old: History) -> Steps[History]:
     """A history with the messages that were appended since. It raises `Doubt` if that may not be all."""
 
     def ask(what: str, query: Query) -> Steps[Any]:

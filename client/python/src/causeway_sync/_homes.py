@@ -1,7 +1,5 @@
 """Finds and opens the session in which an adapter keeps a conversation, as steps; see `_core`."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """What both clients do to requests and answers of httpx2."""
 
-from __future__ import annotations
-
 import os
 import socket
 import ssl

@@ -1,7 +1,5 @@
 """Items of the Responses API as messages, and back."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterable, Mapping

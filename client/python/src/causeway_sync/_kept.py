@@ -1,7 +1,5 @@
 """The histories that a client has read last, within a bound on their memory."""
 
-from __future__ import annotations
-
 import threading
 from collections import OrderedDict
 from collections.abc import Hashable

@@ -1,7 +1,5 @@
 """The connections of one event loop."""
 
-from __future__ import annotations
-
 import time
 from collections import deque
 from collections.abc import AsyncIterator

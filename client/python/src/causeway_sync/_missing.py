@@ -1,7 +1,5 @@
 """Recognizes what a node has sent without one of its large values. See docs/develop/files.md."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -3,8 +3,6 @@
 names.js of the JavaScript client does the same, and client/testdata/names.json holds both to it.
 """
 
-from __future__ import annotations
-
 import base64
 import hashlib
 import re

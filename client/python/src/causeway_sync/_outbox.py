@@ -1,7 +1,5 @@
 """Takes messages whether or not a node can be reached, and has threads or tasks send them."""
 
-from __future__ import annotations
-
 import asyncio
 import atexit
 import os

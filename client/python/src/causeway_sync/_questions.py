@@ -1,7 +1,5 @@
 """Decides which messages wait for an answer. It does no IO; client/testdata/serving.json has the cases."""
 
-from __future__ import annotations
-
 import hashlib
 import re
 from collections.abc import Mapping, Sequence

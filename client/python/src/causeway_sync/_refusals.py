@@ -1,7 +1,5 @@
 """Keeps a bounded number of copies of the messages that nodes have refused."""
 
-from __future__ import annotations
-
 from dataclasses import asdict, dataclass, field, fields
 from typing import Any
 

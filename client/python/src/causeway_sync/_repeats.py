@@ -1,7 +1,5 @@
 """Finds the retried writes that a follower gets again after it has moved to a node that lacks the first try."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from ._types import Change

@@ -1,7 +1,5 @@
 """Replaces all messages of a session, or appends many, in one commit, as steps; see `_core`."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from typing import Any

@@ -1,7 +1,5 @@
 """Puts the pieces of streams together for a listener. It does no IO."""
 
-from __future__ import annotations
-
 from ._types import Change, Signal
 
 

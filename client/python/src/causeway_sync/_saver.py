@@ -1,7 +1,5 @@
 """What `langgraph.CausewaySaver` does with one thread, as steps that both kinds of client carry out; see `_core`."""
 
-from __future__ import annotations
-
 import secrets
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from collections.abc import Set as AbstractSet

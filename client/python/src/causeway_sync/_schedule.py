@@ -1,7 +1,5 @@
 """Decides which queues of an outbox are sent when. It does no IO."""
 
-from __future__ import annotations
-
 import threading
 
 MOST_SENDING = 16  # queues at a time

@@ -1,7 +1,5 @@
 """The request and the answer of a search. docs/develop/search.md has the rules."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 from typing import Literal, NotRequired, TypedDict
 

@@ -1,7 +1,5 @@
 """Remembers the versions of sessions, so that a client reads its own writes at another node. It does no IO."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 

@@ -1,7 +1,5 @@
 """Finds the conversations of a space that may need an answer, and gives each a task. See docs/develop/serving.md."""
 
-from __future__ import annotations
-
 import asyncio
 import math
 import threading
@@ -13,7 +11,7 @@ from ._agenda import WINDOW
 from ._answer import log
 from ._async_session import AsyncSession
 from ._conversation import Conversation, gone
-from ._core import Call, Core, Steps, T
+from ._core import Call, Core, Steps
 from ._errors import CausewayError
 from ._questions import effect, open_questions
 from ._session import path_of, sessions_call
@@ -37,7 +35,7 @@ class AgentClient(Protocol):
     def session(self, id: str, *, space: str, actor: str) -> AsyncSession: ...
     def follow(self, space: str, since: str) -> AsyncIterator[Change]: ...
     async def call(self, method: str, path: str) -> Any: ...
-    async def _run(self, steps: Steps[T]) -> T: ...
+    async def _run[T](self, steps: Steps[T]) -> T: ...
 
 
 def check_space(handler: object, space: str) -> None:

@@ -1,7 +1,5 @@
 """The calls of a session, as steps that either client carries out; see `_core`."""
 
-from __future__ import annotations
-
 import base64
 import copy
 import hashlib
@@ -9,17 +7,17 @@ import json
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
-from typing import Any, TypeAlias, cast
+from typing import Any, cast
 from urllib.parse import quote, urlencode
 
 from ._age import Age
-from ._core import DOUBTED, Call, Core, NotDurable, Reply, Steps, T, action, log
+from ._core import DOUBTED, Call, Core, NotDurable, Reply, Steps, action, log
 from ._errors import CausewayError, Problem, ViewFailed
 from ._missing import MARK
 from ._seen import Seen
 from ._types import Document, FilePart, Message, ModelPage, NewMessage, Text, TextEdit, Tool
 
-Query: TypeAlias = Mapping[str, str | int | None]  # None is left out
+type Query = Mapping[str, str | int | None]  # None is left out
 PAGE = 500  # what lists ask for at a time
 
 
@@ -86,7 +84,7 @@ class SessionCalls:
         reply = yield from self.core.call(replace(error._call, seen=self.seen, sightings=self.sightings))
         return reply.value or {}
 
-    def ask(self, method: str, *rest: str, body: Any = None, key: str = "", query: Query | None = None) -> Steps[T]:
+    def ask[T](self, method: str, *rest: str, body: Any = None, key: str = "", query: Query | None = None) -> Steps[T]:
         """Makes a call; who asks says what the answer is."""
         answer: T = decoded((yield from self.core.call(self.call(method, *rest, body=body, key=key, query=query))))
         return answer

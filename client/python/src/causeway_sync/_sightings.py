@@ -4,8 +4,6 @@ An answer has a version in `Causeway-After`. A write lists the versions of the o
 node does not wait for them.
 """
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Callable, Iterable
 from typing import Literal, NamedTuple

@@ -1,7 +1,5 @@
 """Wakes the threads that wait for a node when their client is closed. Closing a socket does not do that."""
 
-from __future__ import annotations
-
 import socket
 import threading
 from collections.abc import Mapping

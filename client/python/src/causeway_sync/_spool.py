@@ -1,7 +1,5 @@
 """Messages that no node has yet, in one queue for each session, and on disk if there is a directory for them."""
 
-from __future__ import annotations
-
 import errno
 import hashlib
 import json
@@ -111,7 +109,7 @@ class Spool:
         """Whether a letter behind the named one may be behind a clear."""
         try:
             record = self.store.read(queue, last) or {}
-        except (CausewayError, OSError):  # the sender reports an unreadable file
+        except CausewayError, OSError:  # the sender reports an unreadable file
             return True
         return bool(record.get("clears") or record.get("behind_clear"))
 
@@ -265,7 +263,7 @@ class Disk:
                     self.claims.add(descriptor)
                     fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
                     claimed = os.path.samestat(os.fstat(descriptor), folder.stat())
-                except (FileNotFoundError, BlockingIOError):
+                except FileNotFoundError, BlockingIOError:
                     claimed = False
             try:
                 yield claimed

@@ -1,7 +1,5 @@
 """The store of LangGraph: see docs/integrate/langgraph.md."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
@@ -10,7 +8,6 @@ from langgraph.store.base import BaseStore, IndexConfig, Item, Op, PutOp, Result
 from ._async_client import AsyncClient
 from ._both import Both
 from ._client import Client
-from ._core import T
 from ._store_index import Embed, Index
 from ._store_ops import Operations, Plan
 from ._store_records import Namespace
@@ -89,7 +86,7 @@ class CausewayStore(BaseStore):
     async def asweep_ttl(self, prefix: Namespace = ()) -> int:
         return await self._run_async(self._operations.sweep(_checked(prefix)))
 
-    def _run(self, plan: Plan[T]) -> T:
+    def _run[T](self, plan: Plan[T]) -> T:
         got = None
         while True:
             try:
@@ -99,7 +96,7 @@ class CausewayStore(BaseStore):
                 return result
             got = step.run() if isinstance(step, Embed) else self._both.run(step)
 
-    async def _run_async(self, plan: Plan[T]) -> T:
+    async def _run_async[T](self, plan: Plan[T]) -> T:
         got = None
         while True:
             try:

@@ -1,18 +1,13 @@
 """A cache of bounded size that threads can share."""
 
-from __future__ import annotations
-
 from collections import OrderedDict
 from collections.abc import Hashable
 from threading import Lock
-from typing import Generic
-
-from ._core import T
 
 MOST_BYTES = 64 << 20
 
 
-class Cache(Generic[T]):
+class Cache[T]:
     """Drops what was not used for the longest time."""
 
     def __init__(self, room: int = MOST_BYTES) -> None:

@@ -1,7 +1,5 @@
 """Decides which texts a LangGraph store embeds, and scores items. The caller runs the embedding function."""
 
-from __future__ import annotations
-
 from collections.abc import Generator, Sequence
 from dataclasses import dataclass
 from typing import Any

@@ -1,7 +1,5 @@
 """An item of a LangGraph store as it is stored. _store_records.py describes the members."""
 
-from __future__ import annotations
-
 from typing import Any, Literal, NotRequired, TypedDict
 
 from ._store_vectors import Embedding

@@ -1,7 +1,5 @@
 """The operations of a LangGraph store, as plans that run with and without an event loop."""
 
-from __future__ import annotations
-
 import json
 import logging
 import math
@@ -10,19 +8,19 @@ from collections.abc import Generator, Iterable
 from copy import deepcopy
 from datetime import UTC, datetime, timedelta
 from itertools import takewhile
-from typing import Any, TypeAlias
+from typing import Any
 
 from langgraph.store.base import GetOp, Item, ListNamespacesOp, Op, PutOp, Result, SearchItem, SearchOp
 from langgraph.store.memory import InMemoryStore
 
-from ._core import Steps, T
+from ._core import Steps
 from ._errors import Problem
 from ._store_index import Embed, Index, paths
 from ._store_item import Json, Record
 from ._store_records import Contents, Namespace, alive, all_values, refreshed, stamp, successor, swept
 from ._store_sessions import Sessions
 
-Plan: TypeAlias = Generator[Steps[Any] | Embed, Any, T]
+type Plan[T] = Generator[Steps[Any] | Embed, Any, T]
 """Yields calls of nodes and of the embedding function, and is sent their results."""
 Found = list[tuple[Namespace, Record]]
 
@@ -206,7 +204,7 @@ def _end_of(op: SearchOp | ListNamespacesOp) -> int:
     return op.offset + op.limit
 
 
-def _grouped(pairs: Iterable[tuple[Namespace, T]]) -> dict[Namespace, list[T]]:
+def _grouped[T](pairs: Iterable[tuple[Namespace, T]]) -> dict[Namespace, list[T]]:
     groups: dict[Namespace, list[T]] = {}
     for namespace, one in pairs:
         groups.setdefault(namespace, []).append(one)

@@ -34,8 +34,6 @@ has only redacted messages. Refreshing leaves a copy alone, so it undoes no conc
 write of the message removes the copy.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterable, Mapping

@@ -7,8 +7,6 @@ Upkeep writes a record again under the same ``id``. ``replaces`` has the latest 
 value that was only refreshed at the other site from a value that was put there.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from ._store_item import Record

@@ -1,7 +1,5 @@
 """Finds, reads and writes the sessions of a LangGraph store, as steps; see `_core`."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import replace

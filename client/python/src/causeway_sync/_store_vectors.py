@@ -1,12 +1,9 @@
 """Packs and compares the vectors of a LangGraph store. It does no IO."""
 
-from __future__ import annotations
-
 import base64
 import math
 import struct
 from collections.abc import Sequence
-from operator import mul
 from typing import TypedDict
 
 
@@ -35,4 +32,4 @@ def pack(vector: Sequence[float]) -> str:
 
 def similarity(query: Sequence[float], packed: str) -> float:
     """The cosine between two vectors of the length 1."""
-    return float(sum(map(mul, query, struct.unpack(f"<{len(query)}f", base64.b64decode(packed)))))
+    return math.sumprod(query, struct.unpack(f"<{len(query)}f", base64.b64decode(packed)))

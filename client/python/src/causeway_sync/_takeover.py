@@ -1,7 +1,5 @@
 """Takeovers by a human, as the context of a session records them. client/testdata/serving.json has the cases."""
 
-from __future__ import annotations
-
 import re
 import secrets
 from collections.abc import Mapping

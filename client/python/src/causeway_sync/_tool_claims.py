@@ -1,7 +1,5 @@
 """Claims a tool call of a graph before it runs, so that it runs once: see docs/integrate/langgraph.md."""
 
-from __future__ import annotations
-
 import secrets
 from collections.abc import Awaitable, Callable, Collection
 from typing import Any, Protocol
@@ -10,7 +8,7 @@ from langchain_core.messages import ToolMessage
 
 from ._approvals import BEGUN, CALL_CLAIM, OFFLINE, Approval, ClaimAwaited, read_again, refusal_text, verdict_of
 from ._both import Both
-from ._core import Steps, T
+from ._core import Steps
 from ._errors import Problem
 from ._homes import Home, Homes, lack_of
 from ._saver import SaverSteps
@@ -32,8 +30,8 @@ class Saver(Protocol):
     _homes: Homes
     _rules: Rules
 
-    def _run(self, thread: object, method: Callable[[SaverSteps], Steps[T]], /) -> T: ...
-    async def _arun(self, thread: object, method: Callable[[SaverSteps], Steps[T]], /) -> T: ...
+    def _run[T](self, thread: object, method: Callable[[SaverSteps], Steps[T]], /) -> T: ...
+    async def _arun[T](self, thread: object, method: Callable[[SaverSteps], Steps[T]], /) -> T: ...
 
 
 def _refusal(call: Any, approval: Approval) -> ToolMessage:

@@ -1,7 +1,5 @@
 """What the handler of ``serve`` is given, and the options of ``serve``."""
 
-from __future__ import annotations
-
 import secrets
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager

@@ -1,13 +1,11 @@
 """What nodes take and give. docs/develop/sessions.md says what the members mean."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
-from typing import Any, Literal, NotRequired, Required, TypeAlias, TypedDict
+from typing import Any, Literal, NotRequired, Required, TypedDict
 
 Api = Literal["openai", "responses", "anthropic", "gemini", "interactions"]
 
-NewMessage: TypeAlias = Mapping[str, Any]
+type NewMessage = Mapping[str, Any]
 """A message to append: ``role`` and ``content``; or what a model's API gave, as it came.
 
 With an ``id`` of your choice it is appended once, however often and wherever you try.
@@ -123,7 +121,7 @@ class HeardSignal(TypedDict):
     signal: Signal
 
 
-Heard: TypeAlias = HeardChange | HeardSignal
+type Heard = HeardChange | HeardSignal
 
 
 class LabelErased(TypedDict):
@@ -149,7 +147,7 @@ class ErasedEverywhere(TypedDict):
     not_covered: list[str]  # what the request does not reach
 
 
-TextEdit: TypeAlias = Mapping[str, Any]
+type TextEdit = Mapping[str, Any]
 """``{"pos": 0, "del": 1, "ins": "a"}``. Places and lengths count code points, as Python does."""
 
 

@@ -1,10 +1,8 @@
 """The labels of a session that waits for a person, and the marks of its unanswered questions."""
 
-from __future__ import annotations
-
 import secrets
 from collections.abc import Sequence
-from typing import Literal, NotRequired, TypeAlias, TypedDict, get_args
+from typing import Literal, NotRequired, TypedDict, get_args
 
 from ._answer import log
 from ._approvals import Approval
@@ -13,7 +11,7 @@ from ._errors import CausewayError, Problem
 from ._session import SessionCalls
 from ._types import Document, Message
 
-Reason: TypeAlias = Literal["handoff", "approval", "failed"]
+type Reason = Literal["handoff", "approval", "failed"]
 
 
 class WaitingSession(TypedDict):
@@ -69,7 +67,7 @@ def unanswered(document: Document) -> list[Unanswered]:
 
 
 def set_waiting(calls: SessionCalls, reason: Reason, waits: bool, document: Document | None = None) -> Steps[Document]:
-    if reason not in get_args(Reason):
+    if reason not in get_args(Reason.__value__):
         raise ValueError(f"reason is {reason!r}, want handoff, approval or failed")
     document, label = document or (yield from calls.marked_document()), "waiting." + reason
     if (document["labels"].get(label) == "yes") == waits:  # another write would restart the waiting time

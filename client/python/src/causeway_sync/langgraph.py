@@ -1,12 +1,10 @@
 """Keeps the state of LangGraph's graphs in causeway: a thread is a session, and goes on at any node."""
 
-from __future__ import annotations
-
 import secrets
 from collections.abc import AsyncIterator, Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from types import EllipsisType
-from typing import Any, Concatenate, ParamSpec, TypeAlias
+from typing import Any, Concatenate
 
 from langchain_core.messages import BaseMessage
 from langchain_core.runnables import RunnableConfig
@@ -23,7 +21,7 @@ from langgraph.checkpoint.serde.base import SerializerProtocol
 from ._async_client import AsyncClient
 from ._both import Both
 from ._client import Client
-from ._core import Steps, T
+from ._core import Steps
 from ._errors import AmbiguousResume, StaleResume
 from ._graph_handler import GraphHandler
 from ._homes import Home, Homes
@@ -49,8 +47,7 @@ __all__ = [
     "published",
 ]
 
-P = ParamSpec("P")
-Method: TypeAlias = Callable[Concatenate[SaverSteps, P], Steps[T]]
+type Method[**P, T] = Callable[Concatenate[SaverSteps, P], Steps[T]]
 
 
 def _thread(config: RunnableConfig) -> object:
@@ -109,11 +106,11 @@ class CausewaySaver(BaseCheckpointSaver[str]):
             if (method := getattr(cls, name)) is not getattr(CausewaySaver, name):
                 setattr(cls, name, noting_caller(method))
 
-    def _run(self, thread: object, method: Method[P, T], /, *args: P.args, **kwargs: P.kwargs) -> T:
+    def _run[**P, T](self, thread: object, method: Method[P, T], /, *args: P.args, **kwargs: P.kwargs) -> T:
         """Takes an id of any type, such as a UUID. As with LangGraph's own savers, its text is what counts."""
         return self._pool.run(str(thread), lambda link: method(self._steps(link), *args, **kwargs))
 
-    async def _arun(self, thread: object, method: Method[P, T], /, *args: P.args, **kwargs: P.kwargs) -> T:
+    async def _arun[**P, T](self, thread: object, method: Method[P, T], /, *args: P.args, **kwargs: P.kwargs) -> T:
         return await self._pool.run_async(str(thread), lambda link: method(self._steps(link), *args, **kwargs))
 
     def _steps(self, link: Link) -> SaverSteps:

@@ -1,10 +1,8 @@
 """Keeps the conversations of the OpenAI Agents SDK in causeway."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Mapping
 from itertools import dropwhile
-from typing import Any, TypeVar
+from typing import Any
 
 from agents import Agent, RunResult, RunResultStreaming
 from agents.items import TResponseInputItem
@@ -35,7 +33,6 @@ NO_COMPACTION = ("upgrade_pending", "batch_too_large")
 NOT_AS_IT_IS = ("invalid_body", "unknown_field", "role_not_allowed", "tool_call_unknown", "tool_call_answered")
 
 Write = Callable[[list[dict[str, Any]]], Steps[Any]]
-Row = TypeVar("Row", bound=tuple[Any, ...])  # of a view: the id of a message first, then its item or items
 
 
 class CausewaySession:
@@ -170,8 +167,11 @@ class CausewaySession:
         self._just_read = True
         return [item for _, item in found]
 
-    def _read(self, view: View[Row], limit: int | None) -> Steps[tuple[list[Row], str]]:
-        """The latest values, or none and the code that says why there is no session."""
+    def _read[Row: tuple[Any, ...]](self, view: View[Row], limit: int | None) -> Steps[tuple[list[Row], str]]:
+        """The latest rows, or none and the code that says why there is no session.
+
+        A row has the id of a message first, then its item or items.
+        """
         calls = yield from self._home.locate()
         try:
             found = yield from read(calls, view, limit)

@@ -5,8 +5,6 @@ passed an interrupt. It is "served" if a user's own handler of `serve` began the
 in whichever program resumes the run.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -4,22 +4,20 @@ An entry never changes, and is named by its hash. It is a checkpoint, the writes
 deleted checkpoints. The context holds the entries of the latest state. Earlier ones are in the session's changes.
 """
 
-from __future__ import annotations
-
 import base64
 import hmac
 import json
 import re
 import zlib
 from collections.abc import Iterable, Iterator
-from typing import Any, TypeAlias
+from typing import Any
 
 from langgraph.checkpoint.base import writes_sort_key
 
 from .._errors import CausewayError
 
-Entry: TypeAlias = dict[str, Any]
-Place: TypeAlias = tuple[str, str]  # namespace and id of a checkpoint
+type Entry = dict[str, Any]
+type Place = tuple[str, str]  # namespace and id of a checkpoint
 
 KEY = "langgraph"  # in the context
 FORMAT = "py1"

@@ -3,8 +3,6 @@
 The name of each approval is stored beside the interrupt, in an entry of the kind "writes" that has no writes.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 from collections.abc import Iterable, Iterator, Mapping, Sequence

@@ -4,8 +4,6 @@ A message with such files lists the stored parts in ``additional_kwargs``, by a 
 way back needs no memory, and also works for a copy of the message.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 from collections.abc import Callable
@@ -14,7 +12,7 @@ from typing import Any, cast
 
 from langchain_core.messages import BaseMessage
 
-from .._core import Steps, T
+from .._core import Steps
 from .._file_parts import note_for, parts_for, stored_file
 from .._homes import Home
 from .messages import role_of
@@ -53,7 +51,7 @@ def insert_files(home: Home, value: Any) -> Steps[None]:
         content[at] = shown
 
 
-def without_files(value: T) -> T:
+def without_files[T](value: T) -> T:
     """Undoes `insert_files` in a copy. What has no such files is not copied."""
     return cast(T, _map_messages(value, _as_stored))
 

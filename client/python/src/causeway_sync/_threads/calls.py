@@ -3,8 +3,6 @@
 What this module adds is never stored. Each read derives it anew, so a result that arrives later takes its place.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 from typing import Any
 

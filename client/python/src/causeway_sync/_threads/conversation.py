@@ -1,7 +1,5 @@
 """The messages of a thread's session, and where they belong in the graph's state. It does no IO."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from collections.abc import Set as AbstractSet
 

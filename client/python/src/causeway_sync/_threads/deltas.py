@@ -1,7 +1,5 @@
 """Collects what a DeltaChannel is built of, also across merges. It does no IO."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from langgraph.checkpoint.base import DeltaChannelHistory

@@ -5,8 +5,6 @@ is the time of the edit. The time of a graph's own edit is not known when its ch
 salt into the message, and the revision is a salted hash. A redaction removes the salt, so no revision confirms a guess.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 

@@ -1,7 +1,5 @@
 """Checks that the installed LangGraph has the private parts which the checkpointer uses."""
 
-from __future__ import annotations
-
 from functools import cache
 from importlib.metadata import version
 from pkgutil import resolve_name

@@ -1,7 +1,5 @@
 """Shows items of the Responses API, as the OpenAI endpoint stores them, as Chat Completions. It does no IO."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Reads checkpoints in the form of release 0.2.0, which kept them as messages. It does no IO."""
 
-from __future__ import annotations
-
 import base64
 import json
 import zlib

@@ -1,7 +1,5 @@
 """Reads and writes the session of one thread, as steps; see `_core`. One call at a time may use a `Link`."""
 
-from __future__ import annotations
-
 import logging
 import time
 from collections.abc import Callable, Mapping
@@ -9,7 +7,7 @@ from dataclasses import replace
 from functools import cache
 from typing import Any, cast
 
-from .._core import Pause, Steps, T, backoff
+from .._core import Pause, Steps, backoff
 from .._errors import CausewayError, Problem
 from .._file_parts import FILE_ID
 from .._homes import MISSING, Home
@@ -201,7 +199,7 @@ class Link:
                 known.earlier = line.earlier
         return names
 
-    def reading(self, read: Callable[[], T]) -> Steps[T]:
+    def reading[T](self, read: Callable[[], T]) -> Steps[T]:
         """Calls ``read``, and again with the history if another site has taken a value out of the context."""
         try:
             return read()

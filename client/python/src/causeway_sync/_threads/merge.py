@@ -1,7 +1,5 @@
 """Merges the channels of branches that were written at the same time. It does no IO."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from collections.abc import Set as AbstractSet
 from copy import deepcopy

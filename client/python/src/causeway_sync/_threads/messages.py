@@ -4,18 +4,16 @@ HAZARD: anybody who may write to the session can write the metadata of a message
 its role alone, and nothing of a message goes through the serializer.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 import math
 import re
 from copy import deepcopy
-from typing import Any, TypeAlias
+from typing import Any
 
 from langchain_core.messages import AIMessage, BaseMessage, ChatMessage, HumanMessage, SystemMessage, ToolMessage
 
-Stored: TypeAlias = dict[str, Any]  # a message as a node gives it
+type Stored = dict[str, Any]  # a message as a node gives it
 
 NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._~:-]{0,127}")
 WORD = re.compile(r"[ -~]{1,128}")  # fits the fields name and tool_call_id
@@ -143,7 +141,7 @@ def from_stored(stored: Stored) -> BaseMessage:
         del extras["id"]  # the reducer would let this message replace another one
     try:
         return kind(**{**fields, **extras})
-    except (ValueError, TypeError, AttributeError):  # metadata of another program must not make the thread unreadable
+    except ValueError, TypeError, AttributeError:  # metadata of another program must not make the thread unreadable
         return kind(**fields)
 
 

@@ -1,7 +1,5 @@
 """Reads from a thread's checkpoints what was decided and what was run. It does no IO."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 

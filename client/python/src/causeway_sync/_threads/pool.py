@@ -1,7 +1,5 @@
 """Remembers the threads that were used last, and lets the calls for each thread run one after the other."""
 
-from __future__ import annotations
-
 import asyncio
 import threading
 from collections import OrderedDict
@@ -9,7 +7,7 @@ from collections.abc import Callable
 from concurrent.futures import Future
 
 from .._both import Both
-from .._core import Steps, T
+from .._core import Steps
 from .link import Link
 
 MOST_SIZE = 64 << 20  # characters of all threads, about
@@ -23,7 +21,7 @@ class Pool:
         self._last: dict[str, Future[None]] = {}  # ends with the last call that waits for a thread
         self._lock = threading.Lock()  # never held while a node is asked
 
-    def run(self, id: str, steps: Callable[[Link], Steps[T]]) -> T:
+    def run[T](self, id: str, steps: Callable[[Link], Steps[T]]) -> T:
         link, ahead, leave = self._enter(id)
         try:
             if not ahead.done() and _in_event_loop():
@@ -34,7 +32,7 @@ class Pool:
         finally:
             ahead.add_done_callback(leave)
 
-    async def run_async(self, id: str, steps: Callable[[Link], Steps[T]]) -> T:
+    async def run_async[T](self, id: str, steps: Callable[[Link], Steps[T]]) -> T:
         link, ahead, leave = self._enter(id)
         try:
             if not ahead.done():

@@ -1,7 +1,5 @@
 """Decides which messages of a graph people see, and when. It does no IO; client/testdata/threads.json has the cases."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any

@@ -1,7 +1,5 @@
 """Builds LangGraph's checkpoints from a thread. It does no IO."""
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Collection, Sequence
 from typing import Any, cast

@@ -1,7 +1,5 @@
 """Keeps the approvals of a session in step with its thread; see `asks`, `outcomes` and `resumes`."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import asdict
 from typing import Any

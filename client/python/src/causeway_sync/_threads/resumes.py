@@ -1,7 +1,5 @@
 """Decides how a paused run goes on after the decisions that its session has. It does no IO."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, Literal

@@ -1,7 +1,5 @@
 """What a run tells the checkpointer through its config, and what the checkpointer tells itself there."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import dataclass
 from typing import Any

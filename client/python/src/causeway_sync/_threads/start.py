@@ -4,8 +4,6 @@ LangGraph does not tell a checkpointer, so this module looks at the call stack. 
 caller that is not recognised gets the state at which the run paused.
 """
 
-from __future__ import annotations
-
 import inspect
 import re
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """Keeps a run with new input from starting while a person has the conversation."""
 
-from __future__ import annotations
-
 import uuid
 from typing import Any
 

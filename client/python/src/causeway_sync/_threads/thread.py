@@ -1,21 +1,19 @@
 """What is known of a thread, and which writes bring its session up to date. It does no IO."""
 
-from __future__ import annotations
-
 import itertools
 import secrets
 import time
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import Any, TypeAlias
+from typing import Any
 
 from .archive import KEPT, KEY, PIECE, Archive, Entry, Place, before, place_of
 from .conversation import Conversation
 from .items import item_members
 from .messages import Stored, id_of_copy
 
-Write: TypeAlias = dict[str, Any]  # of a batch
-Visit: TypeAlias = tuple[list[str], list[Any]]  # the heads and the encoded messages that a fork would replace
+type Write = dict[str, Any]  # of a batch
+type Visit = tuple[list[str], list[Any]]  # the heads and the encoded messages that a fork would replace
 
 PRUNE = "prune-"  # begins the key that lets nodes free the patches of all writers but the one that follows it
 MOST_ITEMS = 256  # messages or values in one write

@@ -12,8 +12,6 @@ An encoded value is a list of items, or an object that one of these keys marks:
     ref      an entry with a long `value`, or with a list: a part of the list `base`, then the items `add`
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from copy import copy, deepcopy
 from typing import Any, cast

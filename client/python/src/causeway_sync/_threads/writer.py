@@ -1,7 +1,5 @@
 """Turns checkpoints and the writes of tasks into messages and entries. It does no IO."""
 
-from __future__ import annotations
-
 import json
 import secrets
 from collections.abc import Mapping, Sequence
