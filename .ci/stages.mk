@@ -52,12 +52,12 @@ recordings-test: build
 	if [ -n "$$failed" ]; then echo "FAILED:$$failed"; exit 1; fi
 
 # releases-test: upgrades of running clusters, and the nodes and clients of the last release beside today's (needs
-# Python 3.11 and npm).
+# Python 3.14 and npm).
 releases-test:
 	@CAUSEWAY_RELEASES=latest $(RUNNER) ./internal/testing/releases
 	@CAUSEWAY_RELEASES=latest $(RUNNER) -run 'Released|TestLostWriteTurnsUp|TestCoreRepairsAnEdge' ./internal/testing/e2e
 
-# adapters-test: the Python and JavaScript adapters, and OpenAI's SDKs (needs Python 3.11 and npm).
+# adapters-test: the Python and JavaScript adapters, and OpenAI's SDKs (needs Python 3.14 and npm).
 adapters-test: integrations/openai/node_modules
 	@$(RUNNER) ./integrations/python ./integrations/js ./integrations/openai
 
@@ -71,7 +71,7 @@ stress: build $(if $(filter-out 0,$(FULL)),test-packages)
 
 ASSISTANT := examples/assistant integrations/assistant
 
-# python: ruff and mypy on the Python client, its adapters, the assistant and the judge (needs Python 3.11).
+# python: ruff and mypy on the Python client, its adapters, the assistant and the judge (needs Python 3.14).
 python: client/python/.venv integrations/assistant/.venv
 	client/python/.venv/bin/ruff check -q client/python integrations/python integrations/langgraph integrations/learning integrations/models integrations/openai integrations/llama judge .ci/docs $(ASSISTANT)
 	client/python/.venv/bin/ruff format -q --check client/python integrations/python integrations/langgraph integrations/learning integrations/models integrations/openai integrations/llama judge .ci/docs $(ASSISTANT)
@@ -86,7 +86,7 @@ integrations: build integrations/js/node_modules integrations/python/.venv integ
 	@$(RUNNER) -integrations $(PACKAGES)
 	cd integrations/dapr && GOTOOLCHAIN=go1.27.3 $(GO) test -count=1 ./...
 
-# frameworks-test: agent frameworks and their adapters against the OpenAI endpoint, at two sites (needs Python 3.11 and npm).
+# frameworks-test: agent frameworks and their adapters against the OpenAI endpoint, at two sites (needs Python 3.14 and npm).
 frameworks-test: build integrations/openai/.venv integrations/openai/node_modules integrations/python/.venv integrations/js/node_modules
 	@CAUSEWAY_INTEGRATIONS=1 $(RUNNER) -run 'TestClientsAsDocumented|TestFrameworks|TestStory' ./integrations/openai
 
@@ -173,7 +173,7 @@ integrations/kafka/jars: integrations/kafka/pom.xml
 patches:
 	GO=$(GO) .ci/patches $(ARGS)
 
-# newest-langgraph: the adapters with the newest LangGraph (needs Python 3.11 and npm).
+# newest-langgraph: the adapters with the newest LangGraph (needs Python 3.14 and npm).
 newest-langgraph: client/python/.venv
 	GO=$(GO) .ci/newest-langgraph
 
