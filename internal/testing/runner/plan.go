@@ -25,9 +25,9 @@ var (
 	// The tests of these packages compute in one goroutine and wait for nothing. They get the processor time that the
 	// other tests leave, and no race detector. The tests of their callers run the same code under the detector.
 	computing = group{"sim/scenario", "sim", "internal/session/...", "sim/check", "sim/plan", "sim/generate", "sim/ledger",
-		"sim/clients", "sim/clock", "sim/oracle", "sim/outage", "sim/trace", "sim/mistakes", "vclock", "clocksync", "conflict/...", "protocol/...",
+		"sim/clock", "sim/oracle", "sim/trace", "sim/mistakes", "vclock", "clocksync", "conflict/...", "protocol/...",
 		"internal/format/...", "internal/chatfile", "internal/sync/...", "internal/store/migrate", "internal/region", "internal/rollout/...", "internal/store/journal",
-		"internal/testing/purity", "internal/testing/syncfixture", "internal/search"}
+		"internal/testing/purity", "internal/search"}
 	// These packages lie among those, but their tests start goroutines.
 	concurrent = group{"internal/sync/ahead"}
 	// These packages test other programs: Python, JavaScript, a browser, or binaries that were built without the detector.
