@@ -84,7 +84,7 @@ integrations: FULL := 1
 integrations: build integrations/js/node_modules integrations/python/.venv integrations/redis/node/node_modules integrations/redis/python/.venv integrations/learning/.venv integrations/models/.venv \
   integrations/openai/.venv integrations/openai/node_modules integrations/kafka/jars integrations/mcp/node_modules .ci/node_modules integrations/langgraph/.venv integrations/langgraph/.sources
 	@$(RUNNER) -integrations $(PACKAGES)
-	cd integrations/dapr && GOTOOLCHAIN=go1.27.3 $(GO) test -count=1 ./...
+	cd integrations/dapr && $(GO) test -count=1 ./...
 
 # frameworks-test: agent frameworks and their adapters against the OpenAI endpoint, at two sites (needs Python 3.14 and npm).
 frameworks-test: build integrations/openai/.venv integrations/openai/node_modules integrations/python/.venv integrations/js/node_modules
@@ -179,14 +179,12 @@ newest-langgraph: client/python/.venv
 
 FUZZTIME ?= 10s
 
-# fuzz: every fuzz target for FUZZTIME, one after the other (needs the timeout command of GNU coreutils).
+# fuzz: every fuzz target for FUZZTIME, one after the other.
 # A finding is kept in testdata/fuzz, and the other targets still run.
-# An interrupt ends each target, because before Go 1.27 the flag -fuzztime can fail a healthy target with "context deadline exceeded".
-FUZZ_TIMER = timeout --foreground --preserve-status --signal INT $(FUZZTIME)
 fuzz:
 	@failed=; for pkg in $$($(GO) list -f '{{.Dir}}' ./...); do \
 	  for f in $$(grep -Eho '^func Fuzz[A-Za-z0-9_]*' "$$pkg"/*.go | cut -d' ' -f2); do \
-	    echo "fuzz $$pkg $$f"; $(SHIPPED) $(GO) test -run '^$$' -fuzz "^$$f$$" -exec '$(FUZZ_TIMER)' "$$pkg" || failed="$$failed $$f"; \
+	    echo "fuzz $$pkg $$f"; $(SHIPPED) $(GO) test -run '^$$' -fuzz "^$$f$$" -fuzztime $(FUZZTIME) "$$pkg" || failed="$$failed $$f"; \
 	  done; done; \
 	if [ -n "$$failed" ]; then echo "FAILED:$$failed"; exit 1; fi
 

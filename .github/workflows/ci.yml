@@ -40,7 +40,7 @@ jobs:
       matrix:
         stage: ${{ fromJSON(needs.list.outputs.stages) }}
     container:
-      image: golang:1.26-bookworm
+      image: golang:1.27-bookworm
       options: --privileged --init --shm-size=1g # tests make network namespaces, mount loop devices, and boot containers
     steps:
       - uses: actions/checkout@v5

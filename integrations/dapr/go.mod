@@ -1,6 +1,6 @@
 module github.com/causeway-sync/causeway/integrations/dapr
 
-go 1.26.10
+go 1.27.0
 
 require (
 	github.com/causeway-sync/causeway v0.0.0-20270104025815-fe4bc08a5554

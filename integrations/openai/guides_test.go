@@ -34,7 +34,7 @@ func TestGuides(t *testing.T) {
 	need.Full(t)
 	python := filepath.Join(need.Made(t, "integrations/python/.venv"), "bin", "python")
 	files := map[string]string{
-		"go.mod":         "module shop\n\ngo 1.26\n",
+		"go.mod":         "module shop\n\ngo 1.27\n",
 		"outage_test.go": read(t, "../../examples/testdata/outage_test.go"),
 		"test_prompt.py": promptTest,
 	}

@@ -1,6 +1,6 @@
 module github.com/causeway-sync/causeway/integrations/openai/go
 
-go 1.26.0
+go 1.27.0
 
 require github.com/openai/openai-go/v3 v3.111.0
 
