@@ -48,7 +48,7 @@ func TestNeighboursPassFiles(t *testing.T) {
 	must(gone.Open(ctx, client.Opening{}))
 	secret, err := gone.PutFile(ctx, strings.NewReader("secret"))
 	must(secret, err)
-	question, err := protocol.AppendMessage(nil, protocol.FileAsk{File: protocol.File{Space: "store-42", Session: "gone", ID: secret.ID}, Most: 10})
+	question, err := protocol.AppendMessage(nil, protocol.FileAsk{Space: "store-42", Session: "gone", ID: secret.ID, Most: 10})
 	must(question, err)
 	answers := func(question []byte, want int) {
 		t.Helper()

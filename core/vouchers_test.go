@@ -206,7 +206,7 @@ func TestReaderCannotForgeReturnedOps(t *testing.T) {
 	await(t, "the core has both messages", func() bool { return messagesAt(t, core.office, "notices") == 2 })
 
 	content := []byte("a file that no op names")
-	part := protocol.FilePart{File: protocol.File{Space: readOnly, Session: "notices", ID: fmt.Sprintf("sha256-%x", protocol.HashOp(content))},
+	part := protocol.FilePart{Space: readOnly, Session: "notices", ID: fmt.Sprintf("sha256-%x", protocol.HashOp(content)),
 		Size: uint64(len(content)), Data: content}
 	m := nats.NewMsg(trust.ViaSubject("core-1", "till-7", protocol.FileSubject("core-1")))
 	m.Data, err = protocol.AppendMessage(nil, part)

@@ -16,7 +16,7 @@ func TestCreditBoundsBytes(t *testing.T) {
 	t.Parallel()
 	for size, want := range map[int]uint64{1 << 10: CreditWindow, CreditBytes / 16: 16} {
 		c := testCore(t)
-		held := SpaceState{Space: "s", Feeds: []FeedState{{OriginHead: OriginHead{Origin: "w~a", Head: Head{Seq: 1 << 20}}}}}
+		held := SpaceState{Space: "s", Feeds: []FeedState{{Origin: "w~a", Seq: 1 << 20}}}
 		out := stepC(t, c, 1, AttachAsked{Attach: attachOf("edge-1", true), Held: []SpaceState{held}, Ready: true})
 		id := sent[Attached](t, out.Send).Attachment
 		var delivered, ahead uint64
@@ -63,7 +63,7 @@ func TestManyFrames(t *testing.T) {
 		want int
 	}{{time.Millisecond, MaxDeliverOps}, {3 * time.Second, 0}} {
 		c, ask := testCore(t), attachOf("edge-1", true)
-		held := SpaceState{Space: "s", Feeds: []FeedState{{OriginHead: OriginHead{Origin: "w~a", Head: Head{Seq: 1 << 20}}}}}
+		held := SpaceState{Space: "s", Feeds: []FeedState{{Origin: "w~a", Seq: 1 << 20}}}
 		out := stepC(t, c, 1, AttachAsked{Attach: ask, Held: []SpaceState{held}, Ready: true})
 		id := sent[Attached](t, out.Send).Attachment
 		for len(out.Missing) > 0 {
@@ -113,7 +113,7 @@ func TestForeignHeadsKeepDeadlines(t *testing.T) {
 	e := testEdge(t)
 	due := stepE(t, e, 1, LinkUp{Core: "core-1"}).WakeAt // of the attach
 	foreign := func(at Instant, seq vclock.Seq) EdgeOutput {
-		return stepE(t, e, at, Persisted{Feed: Feed{"s1", "edge-2~a"}, Head: Head{Seq: seq, Chain: Chain{1}}})
+		return stepE(t, e, at, Persisted{Feed: Feed{"s1", "edge-2~a"}, Seq: seq, Chain: Chain{1}})
 	}
 	if out := foreign(due-1, 1); !reflect.DeepEqual(out, EdgeOutput{WakeAt: due}) {
 		t.Errorf("before the deadline at %d: %+v", due, out)

@@ -125,7 +125,7 @@ func moreSamples() []Message {
 			Lock: LockAsk{Step: LockRenew, Version: vclock.Of(vclock.Dot{Origin: "edge-1~a", Seq: 7}).String(), Origin: "edge-1~a", Span: 30_000, Mark: 9}},
 		ClaimTold{Core: "core-1", Outcome: ClaimWon, Lock: true},
 		NodeReport{Node: "edge-1", StatesOps: true, Settled: []FeedSeq{{Feed: feedA, Seq: 7}}},
-		FileAsk{File: File{Space: "s1", Session: "s", ID: "sha256-" + strings.Repeat("0", 64)}, Most: 1, Ops: 3,
+		FileAsk{Space: "s1", Session: "s", ID: "sha256-" + strings.Repeat("0", 64), Most: 1, Ops: 3,
 			Pruning: vclock.Dot{Origin: "edge-1~a", Seq: 7}},
 		Deliver{Attachment: 3, N: 2, Frames: []Frame{replacedFrame()}},
 		NodeReport{Node: "edge-1", Away: "edge-2,edge-3", AwayHash: 7},

@@ -169,7 +169,7 @@ func TestFewInFlightAtFirst(t *testing.T) {
 	t.Parallel()
 	e := testEdge(t)
 	for i := range 2 * MaxInFlight {
-		stepE(t, e, 1, Persisted{Feed: Feed{Space: fmt.Sprintf("s%02d", i), Origin: "edge-1~a"}, Head: Head{1, Chain{byte(i)}}})
+		stepE(t, e, 1, Persisted{Space: fmt.Sprintf("s%02d", i), Origin: "edge-1~a", Head: Head{1, Chain{byte(i)}}})
 	}
 	out := stepE(t, e, 1, LinkUp{Core: "core-1"})
 	if want := MaxInFlight * FirstFrameBytes / FrameBytesBudget; len(out.Ask) != want {

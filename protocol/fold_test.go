@@ -86,7 +86,7 @@ func TestRestoredIntoAFold(t *testing.T) {
 				}
 				out := attachTo(t, e, feed, FeedState{OriginHead{origin, Head{30, Chain{30}}}, held, true})
 				for _, l := range out.Lookup {
-					out = stepE(t, e, 4, ChainAt{Feed: feed, Head: Head{Seq: l.Seq, Chain: Chain{byte(l.Seq)}}, OK: true})
+					out = stepE(t, e, 4, ChainAt{Feed: feed, Seq: l.Seq, Chain: Chain{byte(l.Seq)}, OK: true})
 				}
 				if f := lastFork(out.Facts); f == nil || f.After != want || f.At != want+1 || !f.Own {
 					t.Errorf("found %+v, want what is behind op %d to be made again", f, want)
@@ -104,7 +104,7 @@ func TestRestoredBesideDamage(t *testing.T) {
 	if len(out.Lookup) != 1 {
 		t.Fatalf("looks %+v up, want one chain", out.Lookup)
 	}
-	out = stepE(t, e, 4, ChainAt{Feed: feed, Head: Head{Seq: 4}})
+	out = stepE(t, e, 4, ChainAt{Feed: feed, Seq: 4})
 	if f := lastFork(out.Facts); f == nil || f.After != 6 || f.At != 7 {
 		t.Errorf("found %+v, want what is behind op 6 to be made again", f)
 	}
@@ -114,7 +114,7 @@ func TestRestoredBesideDamage(t *testing.T) {
 // released, to a core with a state of it.
 func attachTo(t *testing.T, e *Edge, feed Feed, theirs FeedState) EdgeOutput {
 	t.Helper()
-	stepE(t, e, 1, Persisted{Feed: feed, Head: Head{Seq: 9, Chain: Chain{9}}, Released: 6})
+	stepE(t, e, 1, Persisted{Feed: feed, Seq: 9, Chain: Chain{9}, Released: 6})
 	ask := sent[Attach](t, stepE(t, e, 2, LinkUp{Core: "core-1"}).Send)
 	return stepE(t, e, 3, Received{Message: Attached{
 		Part: Part{N: 1}, Request: ask.Request, Attachment: 5, Store: "core-1", Incarnation: "i1", Stores: 1, StoresRequired: 1, Partitions: 4,

@@ -85,7 +85,7 @@ func (e *Edge) unseen(at Instant, f *upFeed, before vclock.Seq, out *EdgeOutput)
 func (e *Edge) enclosed(at Instant, f *upFeed, store string, out *EdgeOutput) {
 	s := f.search
 	if s.polled && !s.proven {
-		e.claim(at, f, claim{Head: Head{Seq: s.at}, kind: voted, store: store}, out)
+		e.claim(at, f, claim{Seq: s.at, kind: voted, store: store}, out)
 		return
 	}
 	s.at = s.after + 1

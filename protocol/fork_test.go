@@ -184,7 +184,7 @@ func (s *stores) again() EdgeOutput {
 	h := Head{Seq: s.feed.To(), Chain: s.chain("core-1", s.feed.To())}
 	return s.step(Received{Message: Attached{Part: Part{N: 1}, Request: sent[Attach](s.t, out.Send).Request, Attachment: 7, Store: "core-1",
 		Incarnation: "s1", Stores: 3, StoresRequired: 2, Partitions: 4,
-		Spaces: []SpaceState{{Space: s.feed.Space, Feeds: []FeedState{{OriginHead: OriginHead{Origin: s.feed.Origin, Head: h}, Common: h}}}}}})
+		Spaces: []SpaceState{{Space: s.feed.Space, Feeds: []FeedState{{Origin: s.feed.Origin, Head: h, Common: h}}}}}})
 }
 
 // TestStoresThatCannotDecide: of three stores one agrees, one differs and one is

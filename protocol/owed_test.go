@@ -15,7 +15,7 @@ func TestOwed(t *testing.T) {
 	out := stepC(t, c, 1, AttachAsked{Attach: attachOf("till", true), Ready: true})
 	id := sent[Attached](t, out.Send).Attachment
 	grow := func(at int, seq vclock.Seq) {
-		stepC(t, c, second(at), Advanced{Feeds: []FeedHead{{Feed: feed, Head: Head{Seq: seq}}}})
+		stepC(t, c, second(at), Advanced{Feeds: []FeedHead{{Feed: feed, Seq: seq}}})
 	}
 	read := func(at int, seq vclock.Seq, more bool) {
 		stepC(t, c, second(at), Read{Attachment: id, Space: feed.Space, Frames: 1, Bytes: 10, More: more,

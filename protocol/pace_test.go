@@ -56,7 +56,7 @@ func (p *pacedEdge) pass(d time.Duration) {
 func (p *pacedEdge) write(pause time.Duration, ops vclock.Seq) {
 	p.pass(pause)
 	p.head += ops
-	p.step(Persisted{Feed: feedA, Head: Head{Seq: p.head, Chain: Chain{1}}})
+	p.step(Persisted{Feed: feedA, Seq: p.head, Chain: Chain{1}})
 }
 
 // drain returns how long it takes until the stream has all ops.

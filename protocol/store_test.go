@@ -68,8 +68,8 @@ func (s *memStore) truncate(f Feed, n int) {
 	if n == 0 {
 		delete(s.feeds, f)
 	}
-	for i := len(s.order) - 1; i >= 0; i-- {
-		if s.in[i] == f.Space && s.order[i].Origin == f.Origin && int(s.order[i].Seq) > n {
+	for i, v := range slices.Backward(s.order) {
+		if s.in[i] == f.Space && v.Origin == f.Origin && int(v.Seq) > n {
 			s.order, s.in = slices.Delete(s.order, i, i+1), slices.Delete(s.in, i, i+1)
 		}
 	}

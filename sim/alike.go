@@ -53,7 +53,7 @@ func (w *world) headsOf(n *node, r session.Reader, space string) []protocol.Feed
 	heads = nil
 	for _, o := range slices.Compact(origins) {
 		f := protocol.Feed{Space: space, Origin: o}
-		heads = append(heads, protocol.FeedHead{Feed: f, Head: protocol.Head{Seq: oracle.LengthOf(r, f)}})
+		heads = append(heads, protocol.FeedHead{Feed: f, Seq: oracle.LengthOf(r, f)})
 	}
 	return heads
 }

@@ -108,7 +108,7 @@ func (n *node) sought() (ops []protocol.FeedSeq) {
 				return err
 			}
 			if wanted {
-				ops = append(ops, protocol.FeedSeq{Feed: protocol.Feed{Space: space, Origin: dot.Origin}, Seq: dot.Seq})
+				ops = append(ops, protocol.FeedSeq{Space: space, Origin: dot.Origin, Seq: dot.Seq})
 			}
 		}
 		return err

@@ -17,7 +17,7 @@ func TestSayingsAreJudged(t *testing.T) {
 	feed := protocol.Feed{Space: "default", Origin: "core-1~then"}
 	for what, say := range map[string]func(t *testing.T, w *world, n *node){
 		"receipts tell what is held (I16)": func(_ *testing.T, _ *world, n *node) {
-			n.core.checkReceipts(protocol.Receipts{Receipts: []protocol.Receipt{{Feed: feed, Head: protocol.Head{Seq: 5}}}})
+			n.core.checkReceipts(protocol.Receipts{Receipts: []protocol.Receipt{{Feed: feed, Seq: 5}}})
 		},
 		"nothing is delivered twice": func(_ *testing.T, _ *world, n *node) {
 			m := protocol.ReadMissing{Attachment: 1, Space: "default"}
@@ -37,7 +37,7 @@ func TestSayingsAreJudged(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			n.checkFormer(&protocol.Frame{Feed: protocol.Feed{Space: feed.Space, Origin: op.Dot.Origin}, From: 1,
+			n.checkFormer(&protocol.Frame{Space: feed.Space, Origin: op.Dot.Origin, From: 1,
 				Entries: []protocol.Entry{{Bytes: b, Hash: protocol.HashOp(b)}}})
 		},
 		"a node writes under its stored origin": func(_ *testing.T, _ *world, n *node) {

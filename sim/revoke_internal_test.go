@@ -105,7 +105,7 @@ func TestRightsAreJudged(t *testing.T) {
 		}
 		w.problems = nil
 	}
-	e.mustBeEntitled(protocol.Deliver{Frames: []protocol.Frame{{Feed: protocol.Feed{Space: "store-42"}}}})
+	e.mustBeEntitled(protocol.Deliver{Frames: []protocol.Frame{{Space: "store-42"}}})
 	wants("a delivery of another space")
 	rights := e.who.Spaces
 	e.who.Spaces = []trust.Grant{{Space: trust.Every, Write: true}}

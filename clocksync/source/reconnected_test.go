@@ -29,7 +29,7 @@ func TestReconnected(t *testing.T) {
 		var up atomic.Bool
 		var asked atomic.Int64
 		c, err := source.New(source.Config{Poll: time.Minute, PollMax: 12 * time.Hour, Limit: time.Second, Read: read,
-			Sources: []source.Source{{SourceConfig: clocksync.SourceConfig{Name: "a"}, Asker: askerFunc(
+			Sources: []source.Source{{Name: "a", Asker: askerFunc(
 				func(context.Context) (clocksync.Sample, error) {
 					asked.Add(1)
 					if !up.Load() {

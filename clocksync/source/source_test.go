@@ -45,8 +45,8 @@ func openAt(t *testing.T, addresses ...string) *lab {
 		Tick: 10 * time.Millisecond, Read: read, OnFact: func(f clocksync.Fact) { l.facts <- f }}
 	for i, address := range addresses {
 		cfg.Sources = append(cfg.Sources, source.Source{
-			SourceConfig: clocksync.SourceConfig{Name: string(rune('a' + i))},
-			Asker:        source.NTP{Address: address, Read: read},
+			Name:  string(rune('a' + i)),
+			Asker: source.NTP{Address: address, Read: read},
 		})
 	}
 	c, err := source.New(cfg)

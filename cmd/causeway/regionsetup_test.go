@@ -71,7 +71,7 @@ func newRegionCore(t *testing.T, name string, changes []func(*core.Config)) *reg
 	for _, change := range changes {
 		change(&cfg)
 	}
-	return &regionCore{regionNode: regionNode{t: t, url: "http://" + cfg.API}, cfg: cfg, log: nodetest.File(t, name)}
+	return &regionCore{t: t, url: "http://" + cfg.API, cfg: cfg, log: nodetest.File(t, name)}
 }
 
 func (c *regionCore) start() {

@@ -112,7 +112,7 @@ func TestRestartDeadlines(t *testing.T) {
 	t.Parallel()
 	for expiry, restarts := range map[string]bool{"30m": true, "2h": false, "never": false, "": false} {
 		said := session.Said{Op: "a:1", At: time.Now().Add(-time.Hour)}
-		c := chatfile.Conversation{Changes: []chatfile.Change{{CopiedChange: session.CopiedChange{Said: said, Expiry: expiry}}}}
+		c := chatfile.Conversation{Changes: []chatfile.Change{{Said: said, Expiry: expiry}}}
 		if err := restartDeadlines(&c); err != nil || c.Changes[0].At.IsZero() != restarts || c.Changes[0].Op != said.Op {
 			t.Errorf("an expiry of %q, set an hour ago: %+v, %v", expiry, c.Changes[0].Said, err)
 		}

@@ -376,8 +376,8 @@ func (g *graph) rollback() {
 	g.agents, g.chains = g.agents[:m.agents], g.chains[:m.agents]
 	g.heads = m.heads
 	g.critical = g.critical[:m.critical]
-	for i := len(m.popped) - 1; i >= 0; i-- {
-		g.critical = append(g.critical, m.popped[i])
+	for _, v := range slices.Backward(m.popped) {
+		g.critical = append(g.critical, v)
 	}
 }
 

@@ -107,9 +107,9 @@ func inPast(t testing.TB, d *text.Doc, version text.Version, id vclock.Dot) bool
 		past[v] = true
 	}
 	all := singles(runs)
-	for i := len(all) - 1; i >= 0; i-- {
-		if past[all[i].ID] {
-			for _, p := range all[i].Parents {
+	for _, a := range slices.Backward(all) {
+		if past[a.ID] {
+			for _, p := range a.Parents {
 				past[p] = true
 			}
 		}

@@ -1,5 +1,7 @@
 package text
 
+import "slices"
+
 import "fmt"
 
 // piece is a transformed operation: delete del characters at pos, or insert
@@ -222,8 +224,8 @@ func (w *walker) move(parents []lv) {
 			w.shift(s, -1)
 		}
 	}
-	for i := len(w.up) - 1; i >= 0; i-- {
-		w.shift(w.up[i], 1)
+	for _, v := range slices.Backward(w.up) {
+		w.shift(v, 1)
 	}
 	w.prepare = append(w.prepare[:0], parents...)
 }

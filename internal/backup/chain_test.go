@@ -305,7 +305,7 @@ func eachForm(t *testing.T, test func(*testing.T, *source)) {
 
 func testFoundOp(t *testing.T, s *source) {
 	s.write("s", session.OpenSession{}, say("a"), say("was lost"), say("c"))
-	lost := protocol.FeedSeq{Feed: protocol.Feed{Space: "shop", Origin: s.rep.Origin()}, Seq: 3}
+	lost := protocol.FeedSeq{Space: "shop", Origin: s.rep.Origin(), Seq: 3}
 	var op *protocol.Frame
 	s.do(func(tx session.Tx) (err error) {
 		op, err = replica.FrameAt(tx, lost.Feed, lost.Seq, replica.Budget{Ops: 1})

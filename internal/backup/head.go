@@ -128,6 +128,6 @@ func standInsOf(r session.Reader) (lost []protocol.FeedSeq, err error) {
 		if space, dot, err = session.NextStandIn(r, space, dot); space == "" || err != nil {
 			return lost, err
 		}
-		lost = append(lost, protocol.FeedSeq{Feed: protocol.Feed{Space: space, Origin: dot.Origin}, Seq: dot.Seq})
+		lost = append(lost, protocol.FeedSeq{Space: space, Origin: dot.Origin, Seq: dot.Seq})
 	}
 }

@@ -124,7 +124,7 @@ func WriteIncrement(ctx context.Context, to io.Writer, h Head, keys *keyring.Rin
 
 func write(ctx context.Context, to io.Writer, h Head, keys *keyring.Ring, b *base, save func(context.Context, inventory.Backup) error) error {
 	h.ID, h.Key = rand.Text(), keyID(keys)
-	w := &writer{recorder: recorder{to: bufio.NewWriterSize(to, partSize)}, ctx: ctx, head: h, keys: keys, base: b, began: time.Now()}
+	w := &writer{to: bufio.NewWriterSize(to, partSize), ctx: ctx, head: h, keys: keys, base: b, began: time.Now()}
 	err := save(ctx, w)
 	if errors.Is(err, refusal.ErrFullBackupNeeded) {
 		if !w.begun {

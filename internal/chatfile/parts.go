@@ -186,8 +186,8 @@ func contested(changes []session.CopiedChange) []bool {
 
 func (c *Conversation) opening() *opening {
 	o := &opening{
-		Said:          session.Said{Op: c.ID + openingSuffix, At: c.CreatedAt, Actor: c.Actor},
-		CopiedOpening: session.CopiedOpening{Order: c.Order, TTL: c.TTL, Labels: c.labels()},
+		Op: c.ID + openingSuffix, At: c.CreatedAt, Actor: c.Actor,
+		Order: c.Order, TTL: c.TTL, Labels: c.labels(),
 	}
 	for _, key := range c.Removed {
 		if _, given := o.Labels[key]; !given { // the command may have added a label to those of the file
@@ -268,14 +268,14 @@ func (c *Conversation) prepare() ([]session.CopiedChange, error) {
 		if !told[path] {
 			op := fmt.Sprintf("%s:context:%x", c.ID, sumOf(path, shown[path]))
 			changes = append(changes, session.CopiedChange{
-				Said: session.Said{Op: op, At: at}, Set: map[string]json.RawMessage{path: shown[path]},
+				Op: op, At: at, Set: map[string]json.RawMessage{path: shown[path]},
 			})
 		}
 	}
 	if !moved {
 		state := cmp.Or(c.State, session.Active.String())
 		if state != session.Initialized.String() {
-			changes = append(changes, session.CopiedChange{Said: session.Said{Op: c.ID + ":" + state, At: at}, State: state})
+			changes = append(changes, session.CopiedChange{Op: c.ID + ":" + state, At: at, State: state})
 		}
 	}
 	return changes, nil
@@ -337,7 +337,7 @@ func (c *Conversation) patches() ([]session.CopiedChange, error) {
 		one, ok := byTurn[turn]
 		if !ok {
 			op := c.ID + ":context:" + strconv.Itoa(turn)
-			one = &session.CopiedChange{Said: session.Said{Op: op, At: c.Turns[turn].At}}
+			one = &session.CopiedChange{Op: op, At: c.Turns[turn].At}
 			byTurn[turn] = one
 		}
 		if v, there := p.values[path]; there {

@@ -38,7 +38,7 @@ func (p *Pool) Embed(ctx context.Context, r Request) (json.RawMessage, error) {
 	none := &UnavailableError{}
 	for _, s := range slices.Concat(up, down) {
 		now := time.Now()
-		c := &candidate{server: s, timing: timing{begun: now, sent: now}}
+		c := &candidate{server: s, begun: now, sent: now}
 		answer, err := p.embed(ctx, s, &r)
 		p.measure(ctx, telemetry.Embeddings, &r, c, &responses.Answer{Usage: answer.usage}, err)
 		why, failed := errors.AsType[failure](err)

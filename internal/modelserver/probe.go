@@ -149,7 +149,7 @@ func (p *Pool) probeLimit(s *server, down bool) time.Duration {
 // probe asks for a few tokens, with no text of any user. A model that has never answered may be one for embeddings.
 func (p *Pool) probe(ctx context.Context, s *server) error {
 	r := Request{Fields: responses.Fields{"max_output_tokens": json.RawMessage("16")}, History: probeHistory}
-	c := &candidate{server: s, patience: patience{hurried: !s.freeFallback(), probing: true}}
+	c := &candidate{server: s, hurried: !s.freeFallback(), probing: true}
 	c.prepare(dialectOf(s.API), &r)
 	_, err := p.ask(ctx, &r, c, func(Event) error { return nil })
 	if why, _ := errors.AsType[failure](err); !s.talks.Load() && why.status != 0 && why.status != http.StatusTooManyRequests {

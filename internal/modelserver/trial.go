@@ -167,7 +167,7 @@ func (p *Pool) chats(ctx context.Context, s *server) error {
 	if !limitsOutput(s.Fields) {
 		r.Fields["max_output_tokens"] = json.RawMessage("16")
 	}
-	c := &candidate{server: s, patience: patience{probing: true}}
+	c := &candidate{server: s, probing: true}
 	c.prepare(dialectOf(s.API), &r)
 	_, err := p.ask(ctx, &r, c, func(Event) error { return nil })
 	return err

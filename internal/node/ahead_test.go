@@ -95,7 +95,7 @@ func (slowCore) SubjectHead(context.Context, string, string) (uint64, map[string
 func (c *slowCore) Publish(_ string, data []byte) error {
 	m, err := protocol.DecodeMessage(data)
 	if ask, ok := m.(protocol.Attach); ok {
-		feed := protocol.FeedState{OriginHead: protocol.OriginHead{Origin: c.has.Origin, Head: protocol.Head{Seq: c.has.Seq, Chain: protocol.Chain{1}}}}
+		feed := protocol.FeedState{Origin: c.has.Origin, Seq: c.has.Seq, Chain: protocol.Chain{1}}
 		c.sync.Input(c.ctx, protocol.Received{Message: protocol.Attached{
 			Request: ask.Request, Attachment: ask.Request, Store: "core-1", Incarnation: "i1", Stores: 1, StoresRequired: 1, Partitions: 1,
 			Part: ask.Part, Quiet: protocol.MaxQuiet, Spaces: []protocol.SpaceState{{Space: "default", Feeds: []protocol.FeedState{feed}}},

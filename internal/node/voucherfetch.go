@@ -162,7 +162,7 @@ func (v *voucherFetcher) settle(ctx context.Context, key []byte, signers []proto
 	if err != nil {
 		return err
 	}
-	first := protocol.FeedSeq{Feed: protocol.Feed{Space: space, Origin: dot.Origin}, Seq: dot.Seq}
+	first := protocol.FeedSeq{Space: space, Origin: dot.Origin, Seq: dot.Seq}
 	complete := func(r session.Reader) (bool, error) {
 		if !v.node.mayRead(space) || !v.node.readOnly(space) {
 			return true, nil

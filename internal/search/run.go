@@ -62,8 +62,8 @@ type running struct {
 // Run answers a query that has passed [Query.Check].
 func (s *Space) Run(q Query) (Answer, error) {
 	q.Limit = cmp.Or(q.Limit, defaultHits)
-	r := running{Space: s, q: &q, filter: listing.ListQuery{Label: q.Label, From: q.From, WithCopies: q.Session != "", Held: &s.Held}}
-	r.terms = q.terms()
+	r := running{Space: s, q: &q, filter: listing.ListQuery{Label: q.Label, From: q.From, WithCopies: q.Session != "", Held: &s.Held},
+		terms: q.terms()}
 	r.having = make([]int, len(r.terms))
 	if s.Behind {
 		r.omitted = omitBehind

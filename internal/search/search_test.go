@@ -129,7 +129,7 @@ func (s *site) searchAfter(work int64, q Query) (a Answer) {
 	s.must(s.mem.View(func(r session.Reader) error {
 		held, err := replica.Vector(r, space)
 		if err == nil {
-			a, err = (&Space{Source: Source{Reader: counting{r, &s.reads}, Space: space, Now: s.now, work: work}, Held: held}).Run(q)
+			a, err = (&Space{Reader: counting{r, &s.reads}, Space: space, Now: s.now, work: work, Held: held}).Run(q)
 		}
 		return err
 	}))

@@ -221,7 +221,7 @@ func TestAuthorizeCompletesCommands(t *testing.T) {
 		"with erase":  {claims(t, "erase:shop/ann", "user"), false, "ann"},
 		"agent":       {claims(t, "write:shop"), false, ""},
 	} {
-		do := session.Import{Messages: []session.ImportedMessage{{Draft: session.Draft{Role: "user"}}}}
+		do := session.Import{Messages: []session.ImportedMessage{{Role: "user"}}}
 		cmd := session.Command{Space: "shop", Session: "ann", Do: do}
 		if err := Authorize(c.who, nil, &cmd); err != nil {
 			t.Fatalf("%s: %v", name, err)

@@ -174,8 +174,8 @@ func parseLate(e Entry) (lateOp, error) {
 	if len(parts) != 4 || len(parts[3]) != 8 {
 		return lateOp{}, fmt.Errorf("key of a late op %q: %w", e.Key, ErrCorrupt)
 	}
-	l := lateOp{size: len(e.Value), LateDot: LateDot{Space: string(parts[0]), Session: string(parts[1]),
-		Dot: vclock.Dot{Origin: vclock.Origin(parts[2]), Seq: vclock.Seq(binary.BigEndian.Uint64(parts[3]))}}}
+	l := lateOp{size: len(e.Value), Space: string(parts[0]), Session: string(parts[1]),
+		Dot: vclock.Dot{Origin: vclock.Origin(parts[2]), Seq: vclock.Seq(binary.BigEndian.Uint64(parts[3]))}}
 	if op, err := DecodeStoredOp(e.Value); err == nil {
 		l.Op = &op
 	}

@@ -110,7 +110,7 @@ func Differing(r session.Reader, space string) (id session.CheckpointID, heads [
 	}
 	heads = make([]protocol.FeedHead, len(entries))
 	for i, e := range entries {
-		heads[i] = protocol.FeedHead{Feed: protocol.Feed{Space: space, Origin: e.Origin}, Head: e.Head}
+		heads[i] = protocol.FeedHead{Space: space, Origin: e.Origin, Head: e.Head}
 		if e.copied {
 			continue
 		}
@@ -214,7 +214,7 @@ func differingFrom(r session.Reader, space string, c protocol.Checkpoint, confir
 		if _, differs := differing[h.Origin]; differs {
 			continue
 		}
-		ok, err := confirmed(protocol.FeedHead{Feed: protocol.Feed{Space: space, Origin: h.Origin}, Head: h.Head})
+		ok, err := confirmed(protocol.FeedHead{Space: space, Origin: h.Origin, Head: h.Head})
 		if err != nil {
 			return nil, err
 		}

@@ -436,7 +436,7 @@ func TestAttachBesideDamagedFolds(t *testing.T) {
 	state := func(holds vclock.Seq) (state protocol.FeedState, damage error) {
 		core.view(func(r session.Reader) error {
 			in, bad, err := delivery.AttachAsked(r, protocol.Attach{Part: protocol.Part{N: 1}, Spaces: []protocol.SpaceHeads{{Space: space, Feeds: []protocol.OriginHead{
-				{Origin: "a~1", Head: protocol.Head{Seq: holds}}}}}}, true)
+				{Origin: "a~1", Seq: holds}}}}}, true)
 			for _, f := range in.Held[0].Feeds {
 				if f.Origin == "a~1" {
 					state = f

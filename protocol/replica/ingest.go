@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/merge"
@@ -222,8 +223,8 @@ func (a *appender) take(e protocol.Entry, op session.Op, came uint64, done *Inge
 }
 
 func (d *Ingested) note(id string) {
-	for i := len(d.Sessions) - 1; i >= 0; i-- {
-		if d.Sessions[i] == id {
+	for _, v := range slices.Backward(d.Sessions) {
+		if v == id {
 			return
 		}
 	}

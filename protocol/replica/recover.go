@@ -121,7 +121,7 @@ func (s *staleSessions) addIfSwapped(tx session.Tx, op *session.Op) error {
 	if applied.Session == op.Session && erased(tx, op.Space, op.Session) {
 		return nil // its log may be purged, and it shows nothing either way
 	}
-	return s.add(tx, protocol.FeedSeq{Feed: protocol.Feed{Space: op.Space, Origin: op.Dot.Origin}, Seq: op.Dot.Seq}, op.Session)
+	return s.add(tx, protocol.FeedSeq{Space: op.Space, Origin: op.Dot.Origin, Seq: op.Dot.Seq}, op.Session)
 }
 
 // rebuild rebuilds the sessions, from their logs where that is possible: that reads far less than the whole space.

@@ -30,7 +30,7 @@ func TestShortFeedsAreNotScanned(t *testing.T) {
 			reads, scans = 2+ops, 1
 		}
 		w.all.view(func(r session.Reader) error {
-			c := &scanCounting{counting: counting{Reader: r}}
+			c := &scanCounting{Reader: r}
 			frame, err := replica.FrameAt(c, f, 1, replica.Budget{Ops: 100, Bytes: 1 << 20})
 			if err == nil && (len(frame.Entries) != ops || c.gets != reads || c.scans != scans) {
 				t.Errorf("%d of %d ops for %d reads and %d scans, want %d and %d", len(frame.Entries), ops, c.gets, c.scans, reads, scans)

@@ -186,7 +186,7 @@ func appendHead(b []byte, h protocol.Head) []byte {
 func Heads(r session.Reader, space string) ([]protocol.FeedHead, error) {
 	var heads []protocol.FeedHead
 	err := eachHead(r, space, func(origin []byte, h protocol.Head) {
-		heads = append(heads, protocol.FeedHead{Feed: protocol.Feed{Space: space, Origin: vclock.Origin(origin)}, Head: h})
+		heads = append(heads, protocol.FeedHead{Space: space, Origin: vclock.Origin(origin), Head: h})
 	})
 	if err != nil {
 		return nil, err

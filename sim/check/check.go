@@ -37,7 +37,7 @@ type judge struct {
 }
 
 func newJudge(name, promise string) *judge {
-	return &judge{Verdict: Verdict{Check: name, Promise: promise}, said: map[string]bool{}}
+	return &judge{Check: name, Promise: promise, said: map[string]bool{}}
 }
 
 // violate adds a violation, once for each subject. An empty subject is not

@@ -312,8 +312,8 @@ func (s *session) replaced(v *view, w int32, part int) bool {
 // replacedOp is replaced for the op of w that comes of an origin.
 func (s *session) replacedOp(v *view, w int32, part int, origin string) bool {
 	list := s.replacers(w, part)
-	for i := len(list) - 1; i >= 0; i-- {
-		if y := list[i]; (v.known.has(y) || s.hiddenRetry(v, y, list)) && s.mayReplace(v, y, w, origin) {
+	for _, y := range slices.Backward(list) {
+		if (v.known.has(y) || s.hiddenRetry(v, y, list)) && s.mayReplace(v, y, w, origin) {
 			s.over[w] = y
 			return true
 		}

@@ -12,8 +12,8 @@ import (
 func TestLedgerKnowsRivalClaims(t *testing.T) {
 	t.Parallel()
 	opened, claimed := vclock.Dot{Origin: "edge-1~a", Seq: 1}, vclock.Dot{Origin: "edge-2~a", Seq: 1}
-	open := &Op{Op: session.Op{Dot: opened, Body: session.Open{}}}
-	claim := &Op{Op: session.Op{Dot: claimed, Deps: vclock.Of(opened), Body: session.Claim{Key: "k"}}}
+	open := &Op{Dot: opened, Body: session.Open{}}
+	claim := &Op{Dot: claimed, Deps: vclock.Of(opened), Body: session.Claim{Key: "k"}}
 	for _, c := range []struct {
 		name string
 		ops  []*Op

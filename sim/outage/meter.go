@@ -80,10 +80,10 @@ func New(p *plan.Plan, cluster Cluster) *Meter {
 	slices.Sort(m.changes)
 	slices.Sort(ends)
 	for _, end := range slices.Compact(ends) {
-		m.catchUps = append(m.catchUps, &catchUp{Recovery: Recovery{From: end}})
+		m.catchUps = append(m.catchUps, &catchUp{From: end})
 	}
 	if len(m.catchUps) > 0 && !slices.Contains(ends, p.Length) { // a link can also fall behind without a fault
-		m.catchUps = append(m.catchUps, &catchUp{Recovery: Recovery{From: p.Length, afterCalls: true}})
+		m.catchUps = append(m.catchUps, &catchUp{From: p.Length, afterCalls: true})
 		slices.SortFunc(m.catchUps, func(a, b *catchUp) int { return cmp.Compare(a.From, b.From) })
 	}
 	m.groups = groupsAt(p, 0)

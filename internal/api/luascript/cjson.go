@@ -18,7 +18,7 @@ func (m *machine) jsonTable(L *lua.LState) lua.LValue {
 	m.null = L.NewUserData()
 	t := m.freeze(L, library{
 		"encode": func(L *lua.LState) int {
-			e := encoder{L: L, text: text{m: m}}
+			e := encoder{L: L, m: m}
 			e.encode(L.CheckAny(1), 1)
 			return push(L, e.value())
 		},

@@ -246,7 +246,7 @@ func translated(msg *session.Message) (items []fields) {
 // spokenItem returns the texts and files among parts as a message of Responses, or nil if there are none.
 func spokenItem(role string, parts []modelapi.Part) fields {
 	parts = slices.DeleteFunc(slices.Clone(parts), func(p modelapi.Part) bool { return p.Kind == modelapi.CallAt })
-	form, err := modelapi.Prepare(modelapi.Responses, &modelapi.Step{Message: modelapi.Message{Role: role, Parts: parts}})
+	form, err := modelapi.Prepare(modelapi.Responses, &modelapi.Step{Role: role, Parts: parts})
 	if err != nil {
 		panic("openaiapi: want parts without originals to encode, have " + err.Error())
 	}

@@ -103,7 +103,7 @@ func (t *txn) wasWritten(made protocol.FeedHead) (bool, error) {
 
 // note remembers a session for others.
 func (t *txn) note(h *held) error {
-	made := protocol.FeedHead{Feed: protocol.Feed{Space: t.space, Origin: t.origin}}
+	made := protocol.FeedHead{Space: t.space, Origin: t.origin}
 	var err error
 	if made.Head, err = replica.HeadOf(t, made.Feed); err == nil {
 		t.noteAt(h, made, nil)

@@ -247,7 +247,7 @@ func TestClock(t *testing.T) {
 			t.Errorf("%s: over = %v, want %v", c.what, got, c.over)
 		}
 	}
-	again := token.Vouched{Floor: token.Floor{Time: end}} // as it was kept on the disk
+	again := token.Vouched{Time: end} // as it was kept on the disk
 	if !again.See(moment(epoch, unsynced), 0).Passed(end) {
 		t.Errorf("a token that had expired holds again after a restart in 1970")
 	}

@@ -9,12 +9,11 @@ import (
 
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
-	"github.com/causeway-sync/causeway/internal/session/erase"
 )
 
 func request(n int) *trust.Everywhere {
 	at := clocksync.Stamp{Wall: uint64(day.Add(time.Hour).UnixMilli())}
-	return &trust.Everywhere{Everywhere: erase.Everywhere{ID: fmt.Sprintf("all~%016x", n), Key: "user", At: at}, Regions: []string{"main"}}
+	return &trust.Everywhere{ID: fmt.Sprintf("all~%016x", n), Key: "user", At: at, Regions: []string{"main"}}
 }
 
 // TestErasuresCostOnce: an edge fetches each request once, and gives a restored core only those that it lacks.

@@ -208,7 +208,7 @@ func (l *Ledger) addNode(r Record, j Joined) error {
 	if err != nil {
 		return err
 	}
-	n := joined{Node: Node{Identity: who, Certificate: c}, turn: j.Turn, granted: strings.HasPrefix(r.Name, grantRecord), issuer: r.Issuer}
+	n := joined{Identity: who, Certificate: c, turn: j.Turn, granted: strings.HasPrefix(r.Name, grantRecord), issuer: r.Issuer}
 	l.joined[r.Name], l.since[hashOf(c)] = n, n
 	l.noteName(who)
 	if j.Succeeds != "" {

@@ -52,7 +52,7 @@ func (l *Ledger) addShown(body []byte) error {
 	if who.Role != peers.Edge {
 		return fmt.Errorf("%s is no edge: %w", who.Name, ErrCertificate)
 	}
-	n := joined{Node: Node{Identity: who, Certificate: chain[0]}, issuer: s.Issuer, shownWith: chain[1]}
+	n := joined{Identity: who, Certificate: chain[0], issuer: s.Issuer, shownWith: chain[1]}
 	l.shown[hashOf(n.Certificate)] = n
 	l.noteName(who)
 	list := append(l.shownBy[who.Name], n)

@@ -120,6 +120,6 @@ func (i Identity) PassReturnedFile(m Message) (_ Message, part protocol.FilePart
 
 // PassVouchAsk returns the first op of the range that an edge asks for, if the edge may read it.
 func (i Identity) PassVouchAsk(ask VouchAsk) (protocol.FeedSeq, error) {
-	first := protocol.FeedSeq{Feed: protocol.Feed{Space: ask.Space, Origin: ask.Origin}, Seq: ask.First}
+	first := protocol.FeedSeq{Space: ask.Space, Origin: ask.Origin, Seq: ask.First}
 	return first, errors.Join(need(session.ValidName(ask.Space) && ask.First > 0 && ask.First <= protocol.MaxSeq), i.reads(ask.Space))
 }

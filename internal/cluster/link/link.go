@@ -281,8 +281,8 @@ func (l *Link) connect(ctx context.Context, events chan<- linkEvent) (*nats.Conn
 		url = ""
 		opts = append(opts, nats.InProcessServer(l.cfg.InProcess))
 	} else {
-		opts = append(opts, nats.SetCustomDialer(linkDialer{link: l, dialer: dialer{life: ctx, timeout: l.cfg.DialTimeout,
-			write: l.cfg.WriteTimeout, rate: l.cfg.Bandwidth, tls: l.cfg.TLS, proxy: l.cfg.Proxy}}))
+		opts = append(opts, nats.SetCustomDialer(linkDialer{link: l, life: ctx, timeout: l.cfg.DialTimeout,
+			write: l.cfg.WriteTimeout, rate: l.cfg.Bandwidth, tls: l.cfg.TLS, proxy: l.cfg.Proxy}))
 	}
 	if l.cfg.TLS != nil {
 		opts = append(opts, nats.Secure(l.cfg.TLS), nats.TLSHandshakeFirst(), nats.Token(trust.RegionsToken))

@@ -142,7 +142,7 @@ func newAwayIndex(own map[string]health.Heard, abroad map[string]AbroadEdge) *aw
 	}
 	for name, e := range abroad {
 		if e.Away {
-			away = append(away, health.Heard{NodeReport: protocol.NodeReport{Node: name, Spaces: e.Writes}, At: uint64(e.Contact.UnixMilli())})
+			away = append(away, health.Heard{Node: name, Spaces: e.Writes, At: uint64(e.Contact.UnixMilli())})
 		}
 	}
 	slices.SortFunc(away, func(a, b health.Heard) int { return cmp.Or(cmp.Compare(b.At, a.At), cmp.Compare(a.Node, b.Node)) })

@@ -9,7 +9,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/sync/health"
-	"github.com/causeway-sync/causeway/protocol"
 )
 
 func TestEdgesHearOfAbsentWritersOfTheirSpaces(t *testing.T) {
@@ -18,7 +17,7 @@ func TestEdgesHearOfAbsentWritersOfTheirSpaces(t *testing.T) {
 	r := Reports{heard: map[string]health.Heard{}, cfg: Config{Node: "core-1", Cores: 1}}
 	r.cfg.Writers = func(space string) ([]string, error) { return writers[space], nil }
 	for name, spaces := range map[string]string{"clinic-a": "fleet,ward", "clinic-b": "fleet,ward", "shop": "fleet,shop", "office": ""} {
-		r.heard[name] = health.Heard{NodeReport: protocol.NodeReport{Node: name, Spaces: spaces, StatesOps: true}}
+		r.heard[name] = health.Heard{Node: name, Spaces: spaces, StatesOps: true}
 	}
 	attached := map[string]bool{"clinic-a": true, "clinic-b": true, "shop": true, "office": true}
 	for _, step := range []struct {
@@ -70,15 +69,15 @@ func TestEdgesHearOfAbsentWritersInOtherRegions(t *testing.T) {
 			t.Fatal(err)
 		}
 		r := Reports{heard: map[string]health.Heard{}, cfg: Config{Node: "core-1", Cores: 1}}
-		r.heard["clinic-a"] = health.Heard{NodeReport: protocol.NodeReport{Node: "clinic-a", Spaces: "ward", StatesOps: true}}
+		r.heard["clinic-a"] = health.Heard{Node: "clinic-a", Spaces: "ward", StatesOps: true}
 		writers := []string{"clinic-a"}
 		if c.wasHere {
-			r.heard["clinic-b"] = health.Heard{NodeReport: protocol.NodeReport{Node: "clinic-b", Spaces: "ward"}}
+			r.heard["clinic-b"] = health.Heard{Node: "clinic-b", Spaces: "ward"}
 			writers = append(writers, "clinic-b")
 		}
 		r.cfg.Writers = func(string) ([]string, error) { return writers, nil }
 		r.cfg.Abroad = func(map[string]health.Heard) map[string]AbroadEdge {
-			who := trust.Node{Identity: trust.Identity{Name: "clinic-b", Region: "us", Spaces: grants}}
+			who := trust.Node{Name: "clinic-b", Region: "us", Spaces: grants}
 			if verdict, known := JudgeAbroad(placed, "eu", &who, &service.EdgeStatus{Region: "us", State: c.state}); known {
 				return map[string]AbroadEdge{"clinic-b": verdict}
 			}

@@ -72,7 +72,7 @@ func TestWritersWithoutReport(t *testing.T) {
 	if r.HeardSince("shop", since) || r.HeardSince("damaged", since) || !r.HeardSince("office", since) {
 		t.Error("only the office must count as heard")
 	}
-	r.heard["till"] = health.Heard{NodeReport: protocol.NodeReport{Node: "till", Core: "core-2"}, At: uint64(now.UnixMilli())}
+	r.heard["till"] = health.Heard{Node: "till", Core: "core-2", At: uint64(now.UnixMilli())}
 	if !r.HeardSince("shop", since) {
 		t.Error("the till holds up the shop after its report")
 	}

@@ -22,7 +22,7 @@ func TestEdgesForRollouts(t *testing.T) {
 		{Node: "attached", Core: "core-1", Heard: started}, {Node: "asleep", Heard: backup}, {Node: "closed", Heard: backup.Add(-8 * day)},
 		{Node: "retired", Heard: backup}, {Node: "revoked", Heard: backup}, {Node: "plain", Heard: backup}}}
 	for _, name := range []string{"attached", "asleep", "closed", "retired", "revoked", "unreported", "forgotten", "stranger", "just-joined"} {
-		m := trust.Node{Identity: trust.Identity{Name: name, Role: peers.Edge, Spaces: []trust.Grant{{Space: "fleet"}}},
+		m := trust.Node{Name: name, Role: peers.Edge, Spaces: []trust.Grant{{Space: "fleet"}},
 			Certificate: &x509.Certificate{NotBefore: backup}, Retired: name == "retired", Revoked: name == "revoked"}
 		switch name {
 		case "stranger":

@@ -26,7 +26,7 @@ type settledAnswers struct {
 // Edges of 0.7.0 cannot say that, and edges without a report are left to [Reports.HeardSince].
 func (r *Reports) Settled(space string, op vclock.Dot) bool {
 	excluded := r.cfg.Excluded(space)
-	all, asks := r.checkSettled(protocol.FeedSeq{Feed: protocol.Feed{Space: space, Origin: op.Origin}, Seq: op.Seq}, excluded, time.Now())
+	all, asks := r.checkSettled(protocol.FeedSeq{Space: space, Origin: op.Origin, Seq: op.Seq}, excluded, time.Now())
 	for _, ask := range asks {
 		r.ask(ask)
 	}

@@ -21,7 +21,7 @@ func TestPruningWaitsForEachEdgeToApplyIt(t *testing.T) {
 		report.Core = "core-1"
 		r.heard[name] = health.Heard{NodeReport: report, At: uint64(now.UnixMilli())}
 	}
-	op := protocol.FeedSeq{Feed: protocol.Feed{Space: "shop", Origin: "office~a"}, Seq: 7}
+	op := protocol.FeedSeq{Space: "shop", Origin: "office~a", Seq: 7}
 	for _, step := range []struct {
 		what           string
 		after          time.Duration

@@ -204,7 +204,7 @@ func (s *Shown) check(p *Part) {
 	} else if f.Data != "" && (found.mediaType != declared || kindOf(declared) != f.Kind || found.isPicture() && f.Type != declared) {
 		corrected := *f
 		corrected.Kind, corrected.Type = kindOf(found.mediaType), found.mediaType
-		*p = Part{Kind: Media, Media: &corrected, original: original{raw: p.raw}}
+		*p = Part{Kind: Media, Media: &corrected, raw: p.raw}
 	}
 }
 

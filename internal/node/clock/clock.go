@@ -61,8 +61,8 @@ func Open(opts Options) (*Clock, error) {
 	sc := source.Config{Poll: time.Duration(cfg.Poll), PollMax: pollMax, Limit: time.Duration(cfg.Limit),
 		Read: c.opts.Read, OnFact: c.onFact, Sources: slices.Clone(c.opts.Sources)}
 	add := func(name string, smeared, optional bool, poll time.Duration, a source.Asker) {
-		sc.Sources = append(sc.Sources, source.Source{Asker: a, SourceConfig: clocksync.SourceConfig{
-			Name: name, Smeared: smeared, Optional: optional, Poll: poll}})
+		sc.Sources = append(sc.Sources, source.Source{Asker: a,
+			Name: name, Smeared: smeared, Optional: optional, Poll: poll})
 	}
 	for i, s := range slices.Concat(cfg.Servers, cfg.Smeared) {
 		server := source.NTP{Address: s, Read: c.opts.Read}

@@ -34,7 +34,7 @@ func TestErase(t *testing.T) {
 	t.Parallel()
 	f := openFiles(t)
 	k := f.Files()
-	part := protocol.FilePart{File: protocol.File{Space: "default", Session: "s", ID: idOf("ab")}, Size: 2, Data: []byte("a")}
+	part := protocol.FilePart{Space: "default", Session: "s", ID: idOf("ab"), Size: 2, Data: []byte("a")}
 	whole := f.call("POST", filesPath, "whole")
 	begun := f.call("POST", filesPath, "begun", "Tus-Resumable", "1.0.0", "Upload-Length", "10", "Upload-Metadata", "name YW5u",
 		"Content-Type", "application/offset+octet-stream")

@@ -88,7 +88,7 @@ func (k *Keeper) coreFrees(space, id string, ago time.Duration, pruning vclock.D
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), fileAnswer)
 	defer cancel()
-	ask := protocol.FileAsk{File: protocol.File{Space: space, Session: id, ID: noFile}, Most: 1, Ops: ops, Ago: ago.Truncate(time.Millisecond),
+	ask := protocol.FileAsk{Space: space, Session: id, ID: noFile, Most: 1, Ops: ops, Ago: ago.Truncate(time.Millisecond),
 		Pruning: pruning}
 	return !slices.ContainsFunc(ways, func(way Asker) bool {
 		told, err := askThrough[protocol.FileHeld](ctx, way, protocol.FileSubject(core), ask)

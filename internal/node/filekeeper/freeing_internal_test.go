@@ -11,7 +11,7 @@ import (
 
 func TestBoundTakesTheOldestOfTheLargestSession(t *testing.T) {
 	t.Parallel()
-	file := func(id string) spare { return spare{Entry: files.Entry{ID: id, Size: 10}, last: id == "last"} }
+	file := func(id string) spare { return spare{ID: id, Size: 10, last: id == "last"} }
 	hot, calm := files.Session{ID: "hot"}, files.Session{ID: "calm"}
 	lists := map[files.Session][]spare{hot: {file("last"), file("1"), file("2"), file("3"), file("4")}, calm: {file("a")}}
 	for room, want := range map[int64]string{50: "", 30: "12", 20: "123", 0: "1234a"} {

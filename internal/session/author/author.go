@@ -111,7 +111,7 @@ func authorOnce(tx session.Tx, env build.Env, cmd session.Command, m *session.He
 	if err := build.Admit(m, &cmd); err != nil {
 		return session.Written{}, err
 	}
-	w := author{Builder: build.Builder{Tx: tx, Head: m, Cmd: &cmd}, parsed: patch, again: partly}
+	w := author{Tx: tx, Head: m, Cmd: &cmd, parsed: patch, again: partly}
 	w.editor = texts.NewEditor(tx, m, &cmd, env.Texts, env.Next().Origin)
 	if _, dated := cmd.Do.(session.SetExpiry); dated {
 		if w.present, err = build.StampAfter(env, m.Latest); err != nil {

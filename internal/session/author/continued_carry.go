@@ -332,10 +332,9 @@ func (c *carrying) said(op *session.Op) session.Said {
 
 func (c *carrying) message(op *session.Op, written *session.Put, last string) (string, error) {
 	x := c.late.remainsOf(session.MessageID(op), *written)
-	msg := session.ImportedMessage{Record: session.MessageRecord{Said: c.said(op)}, Draft: session.Draft{
+	msg := session.ImportedMessage{Record: session.MessageRecord{Said: c.said(op)},
 		ID: session.MessageID(op), Role: x.Role, Name: x.Name, ToolCallID: x.ToolCallID,
-		Content: x.Content, ToolCalls: x.ToolCalls, Metadata: x.Metadata, More: x.More,
-	}}
+		Content: x.Content, ToolCalls: x.ToolCalls, Metadata: x.Metadata, More: x.More}
 	old, stored := msg.ID, msg.ID
 	switch {
 	case x.ID == "" && op.Key != "": // a retry finds it by the key

@@ -15,7 +15,7 @@ func TestProtection(t *testing.T) {
 		return session.Append{Messages: []session.Draft{{ID: id, Role: role, Parent: &parent, Content: []byte(`"x"`)}}}
 	}
 	imported := func(parent string) session.Action {
-		return session.Import{Messages: []session.ImportedMessage{{Draft: session.Draft{ID: "new", Role: "user", Parent: &parent, Content: []byte(`"x"`)}}}}
+		return session.Import{Messages: []session.ImportedMessage{{ID: "new", Role: "user", Parent: &parent, Content: []byte(`"x"`)}}}
 	}
 	page, agent := &session.Protection{Roles: []string{"user"}}, &session.Protection{}
 	for name, c := range map[string]struct {
@@ -73,7 +73,7 @@ func TestProtectedImportIsNotBackdated(t *testing.T) {
 	r.Do("s", session.Append{Messages: []session.Draft{{ID: "rule", Role: "system", Content: []byte(`"rule"`)}}})
 	r.Do("s", session.Append{Messages: []session.Draft{enginetest.Say("first")}})
 	old := session.ImportedMessage{
-		Draft:  session.Draft{ID: "new", Role: "user", Parent: new("rule"), Content: []byte(`"second"`)},
+		ID: "new", Role: "user", Parent: new("rule"), Content: []byte(`"second"`),
 		Record: session.MessageRecord{Said: session.Said{At: time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)}},
 	}
 	if _, err := r.Try(session.Command{Session: "s", Do: session.Import{Messages: []session.ImportedMessage{old}},

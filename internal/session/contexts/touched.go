@@ -51,9 +51,8 @@ type toucher struct {
 }
 
 func newToucher(r session.Reader, space, sessionID string, m *session.Head) toucher {
-	return toucher{r: r, space: space, session: sessionID, m: m, ContextLeaves: session.ContextLeaves{
-		Registers: map[string]conflict.Register{}, Counters: map[string]conflict.Counter{}, Sets: map[string]conflict.Set{},
-	}}
+	return toucher{r: r, space: space, session: sessionID, m: m,
+		Registers: map[string]conflict.Register{}, Counters: map[string]conflict.Counter{}, Sets: map[string]conflict.Set{}}
 }
 
 // patched is an object in a patch that has members.

@@ -1,5 +1,7 @@
 package copies
 
+import "slices"
+
 // likeness is how well a piece of hearsay fits a message that its node lacked. The numbers are weights.
 type likeness int32
 
@@ -28,7 +30,7 @@ func align(row, missed []*message, compare func(i, j int) likeness) *alignment {
 	)
 	steps := make([]byte, len(row)*len(missed))
 	best, below := make([]likeness, len(missed)+1), make([]likeness, len(missed)+1)
-	for i := len(row) - 1; i >= 0; i-- {
+	for i := range slices.Backward(row) {
 		best, below = below, best
 		for j := len(missed) - 1; j >= 0; j-- {
 			like, step := compare(i, j), &steps[i*len(missed)+j]

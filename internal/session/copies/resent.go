@@ -126,11 +126,11 @@ func certainlyLater(m, than *message) bool {
 // unpairUncertain undoes the pairs behind the last answer that is certainly a copy, unless they are certain by themselves.
 // Nothing before that answer is new (law 6).
 func (a *alignment) unpairUncertain() {
-	for i := len(a.row) - 1; i >= 0; i-- {
+	for i, v := range slices.Backward(a.row) {
 		if !a.has(i) || a.byPlaceAlone(i) {
 			continue
 		}
-		if a.row[i].role == modelapi.User {
+		if v.role == modelapi.User {
 			if a.like[i] != paired && !a.has(i+1) && (a.like[i] == similar || a.answeredDifferently(i)) {
 				a.unpair(i)
 			}

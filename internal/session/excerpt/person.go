@@ -53,8 +53,8 @@ func ForLabel(r session.Reader, space, id, label string, part *session.Copy) err
 	}
 	s := part.Session
 	if !owner { // the opening, the context, the texts and the other labels belong to all askers
-		*s = session.CopiedSession{ID: s.ID, Said: session.Said{At: s.At}, State: s.State, UpdatedAt: s.UpdatedAt, Context: json.RawMessage("{}"),
-			CopiedOpening: session.CopiedOpening{Order: s.Order, TTL: s.TTL}}
+		*s = session.CopiedSession{ID: s.ID, At: s.At, State: s.State, UpdatedAt: s.UpdatedAt, Context: json.RawMessage("{}"),
+			Order: s.Order, TTL: s.TTL}
 	}
 	s.Labels = withNames(s.Labels, names)
 	for _, change := range part.Changes {

@@ -17,7 +17,7 @@ func TestCutTakesAMessageWithItsChanges(t *testing.T) {
 		},
 		Changes: []session.CopiedChange{
 			{Edit: &session.CopiedEdit{Message: "call"}},
-			{Said: session.Said{Op: "a.1"}, Tool: &session.ToolChange{Key: "call:0"}},
+			{Op: "a.1", Tool: &session.ToolChange{Key: "call:0"}},
 			{Tool: &session.ToolChange{Claim: "a.1"}},
 			{Redact: "result"},
 			{State: "ended"},

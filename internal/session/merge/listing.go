@@ -47,7 +47,7 @@ func (a *applier) sortAll() error { return a.sortBehind(nil) }
 
 // noteSaw stores a [session.Saw]. One about an earlier op can move messages that are here.
 func (a *applier) noteSaw(x session.Saw) error {
-	s := session.StoredSaw{Op: a.Op.Dot, From: a.slot, Hearsay: conflict.Hearsay{Of: a.Op.Dot, Version: x.Version}}
+	s := session.StoredSaw{Op: a.Op.Dot, From: a.slot, Of: a.Op.Dot, Version: x.Version}
 	if x.Earlier {
 		s.Before = a.Op.Stamp
 	}

@@ -10,7 +10,7 @@ func (a *applier) relabel(x session.Relabel) error {
 	m, keys := a.Head, session.RelabelledKeys(x)
 	m.Relabels = without(m.Relabels, func(v session.LabelValue) bool { return slices.Contains(keys, v.Key) && a.Op.Deps.Covers(v.Dot) })
 	for key, value := range x.Set {
-		m.Relabels = append(m.Relabels, session.LabelValue{Label: session.Label{Key: key, Value: value}, Dot: a.Op.Dot, Stamp: a.Op.Stamp})
+		m.Relabels = append(m.Relabels, session.LabelValue{Key: key, Value: value, Dot: a.Op.Dot, Stamp: a.Op.Stamp})
 	}
 	slices.SortFunc(m.Relabels, session.LabelValue.Compare)
 	for i := range m.Opens {

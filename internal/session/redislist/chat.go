@@ -152,7 +152,7 @@ func readElement(element []byte, reader Shape) (m modelapi.Message, ok bool) {
 
 // spoken returns the texts and files of a message, without calls, results and what only one API reads.
 func spoken(role string, parts []modelapi.Part) *modelapi.Step {
-	step := &modelapi.Step{Message: modelapi.Message{Role: role}}
+	step := &modelapi.Step{Role: role}
 	for _, p := range parts {
 		if p.Kind == modelapi.Text || p.Kind == modelapi.Refusal || p.Kind == modelapi.Media {
 			step.Parts = append(step.Parts, modelapi.Part{Kind: p.Kind, Text: p.Text, Media: p.Media})

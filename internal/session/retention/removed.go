@@ -53,7 +53,7 @@ func Scrub(tx session.Tx, space, sessionID string, held vclock.Vector, limit int
 	if err = cmp.Or(err, unread); err != nil {
 		return Scrubbed{}, err
 	}
-	s := scrubbing{Source: session.Source{Reader: tx, Space: space, Session: sessionID, Head: m}, tx: tx, held: held, left: limit}
+	s := scrubbing{Reader: tx, Space: space, Session: sessionID, Head: m, tx: tx, held: held, left: limit}
 	for _, n := range notes {
 		if !outdated(&n, m) {
 			cause, err := s.OpInSlot(n.Cause)

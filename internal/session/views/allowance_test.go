@@ -155,7 +155,7 @@ func TestContextStopsGrowingAtItsLimit(t *testing.T) {
 	}
 	full("one more value", set(100))
 	full("an element", session.AdjustContext{Changes: []session.Adjustment{{Kind: session.SetInsert, Path: "/set", Value: quotedBytes(each)}}})
-	full("an import", session.Import{Changes: []session.CopiedChange{{Said: session.Said{Op: "1"}, Set: map[string]json.RawMessage{"/i": quotedBytes(each)}}}})
+	full("an import", session.Import{Changes: []session.CopiedChange{{Op: "1", Set: map[string]json.RawMessage{"/i": quotedBytes(each)}}}})
 	if err := errors.Join(write(session.PatchContext{Patch: []byte(`{"k0":null}`)}), write(set(100))); err != nil {
 		t.Errorf("a value in place of a removed one: %v", err)
 	}

@@ -40,7 +40,7 @@ type Reading struct {
 
 // Read starts a reading of the session that has the head m.
 func Read(r session.Reader, space, sessionID string, m *session.Head) Reading {
-	return Reading{Source: session.Source{Reader: r, Space: space, Session: sessionID, Head: m}}
+	return Reading{Reader: r, Space: space, Session: sessionID, Head: m}
 }
 
 // ReadTree is [Read], but walks a session of the order turns depth first, and not as it is listed.

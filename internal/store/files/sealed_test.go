@@ -161,7 +161,7 @@ func TestRekey(t *testing.T) {
 		twice, twicePath := begin(t, s, len(content), content[:100])
 		bad := put(t, s, "s", content+keys)
 		flip(t, s.path(bad), 50)
-		_, _, err := s.Add(protocol.FilePart{File: protocol.File{Space: "default", Session: "s", ID: nameOf(nil)}, Size: 99, Data: []byte(private)}, true)
+		_, _, err := s.Add(protocol.FilePart{Space: "default", Session: "s", ID: nameOf(nil), Size: 99, Data: []byte(private)}, true)
 		if plain := holding(t, s, private); (len(plain) > 0) != (s.Keys == nil) {
 			t.Errorf("before %s these are plain: %q", keys, plain)
 		}

@@ -69,7 +69,7 @@ func TestChangesFromADistance(t *testing.T) {
 			b.pull(a, 100)
 			read := func() (got answer) {
 				must(t, a.CachedView(func(v *readcache.View) (err error) {
-					got, err = query{session: "s", Query: session.Query{Model: true, Repair: true}}.compare(v)
+					got, err = query{session: "s", Model: true, Repair: true}.compare(v)
 					return err
 				}))
 				return got

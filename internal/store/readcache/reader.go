@@ -84,10 +84,10 @@ func (r Reader) missedName(owner, prefix []byte) {
 	if !due {
 		return
 	}
-	all := names{coverage: coverage{whole: true}}
+	all := names{whole: true}
 	for e, err := range r.store.Scan(prefix, first, false) {
 		if err != nil || all.givenUp { // whoever needs a damaged record gets its error
-			r.keep(owner, func(s *state, _ uint64) { s.names = names{coverage: coverage{givenUp: true}} })
+			r.keep(owner, func(s *state, _ uint64) { s.names = names{givenUp: true} })
 			return
 		}
 		if !isName(e.Key[len(prefix)]) {

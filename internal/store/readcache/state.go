@@ -152,7 +152,7 @@ func (n *names) add(hash uint32) {
 		n.hashes = slices.Insert(n.hashes, at, hash)
 	}
 	if len(n.hashes) > namesMax {
-		*n = names{coverage: coverage{givenUp: true}}
+		*n = names{givenUp: true}
 	}
 }
 
@@ -192,6 +192,6 @@ func (x *context) put(key, value []byte) {
 	}
 	x.values = slices.Concat(x.values[:at], []session.Entry{{Key: slices.Clip(key), Value: slices.Clip(value)}}, rest)
 	if len(x.values) > recordsMax || x.bytes() > recordBytesMax {
-		*x = context{coverage: coverage{givenUp: true}}
+		*x = context{givenUp: true}
 	}
 }

@@ -64,7 +64,7 @@ func SessionOpsWithin(r session.Reader, ask protocol.SessionAsk, l *limits.Set) 
 		if err != nil {
 			return told, fmt.Errorf("session %s ahead of its space: %w", told.Session, err)
 		}
-		told.Causes = append(told.Causes, protocol.OriginHead{Origin: origin, Head: protocol.Head{Seq: seq, Chain: chain}})
+		told.Causes = append(told.Causes, protocol.OriginHead{Origin: origin, Seq: seq, Chain: chain})
 	}
 	told.Whole = true
 	return told, nil

@@ -139,7 +139,7 @@ func (f *Filter) session(id string) (*filteredSession, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &filteredSession{Source: session.Source{Reader: f.Reader, Space: f.Space, Session: id, Head: m}, lacking: map[vclock.Dot]bool{}}
+	s := &filteredSession{Reader: f.Reader, Space: f.Space, Session: id, Head: m, lacking: map[vclock.Dot]bool{}}
 	s.keys = keyexpiry.Check{Source: &s.Source, Clock: f.KeyClock}
 	if f.Feed != nil {
 		s.owedKeys = keyexpiry.Check{Source: &s.Source, Clock: keyexpiry.Clock{Now: f.Feed.Made, Past: true}}

@@ -91,7 +91,7 @@ func (d *differences) answer(held []protocol.FeedState) (states []protocol.FeedS
 		if len(held) > 0 && held[0].Origin == origin {
 			states, held = append(states, held[0]), held[1:]
 		} else if _, theirs := protocol.FindHead(d.theirs, origin); theirs {
-			states = append(states, protocol.FeedState{OriginHead: protocol.OriginHead{Origin: origin}})
+			states = append(states, protocol.FeedState{Origin: origin})
 		}
 	}
 	return states

@@ -69,11 +69,11 @@ func TestAttachAsked(t *testing.T) {
 		return in
 	}
 	heads := protocol.SpaceHeads{Space: syncfixture.Space, Feeds: []protocol.OriginHead{
-		{Origin: e1.Rep.Origin(), Head: protocol.Head{Seq: 2}}, {Origin: "edge-9~a", Head: protocol.Head{Seq: 5}},
+		{Origin: e1.Rep.Origin(), Seq: 2}, {Origin: "edge-9~a", Seq: 5},
 	}}
 	chain, _ := first.ChainAt(2)
 	state := func(f *protocol.Frame, common protocol.Head) protocol.FeedState {
-		return protocol.FeedState{OriginHead: protocol.OriginHead{Origin: f.Origin, Head: f.Head()}, Common: common}
+		return protocol.FeedState{Origin: f.Origin, Head: f.Head(), Common: common}
 	}
 	want := []protocol.SpaceState{{Space: syncfixture.Space, Feeds: []protocol.FeedState{
 		state(first, protocol.Head{Seq: 2, Chain: chain}), state(second, protocol.Head{}),

@@ -125,7 +125,7 @@ func (w *window) add(frames []*protocol.Frame) (err error) {
 		}
 		w.reached = w.reached.With(vclock.Dot{Origin: f.Origin, Seq: f.To()})
 		if f.Folded > 0 {
-			w.ops = append(w.ops, &windowOp{Op: session.Op{Dot: vclock.Dot{Origin: f.Origin, Seq: f.To()}}, fold: f})
+			w.ops = append(w.ops, &windowOp{Dot: vclock.Dot{Origin: f.Origin, Seq: f.To()}, fold: f})
 		}
 		for i, e := range f.Entries {
 			o := &windowOp{entry: e, prev: chain, last: chain.Next(e.Hash)}
@@ -203,7 +203,7 @@ func (w *window) frame(ops []*windowOp) (*protocol.Frame, error) {
 	if first.fold != nil {
 		return first.fold, nil
 	}
-	f := &protocol.Frame{Feed: protocol.Feed{Space: w.asked.Space, Origin: first.Dot.Origin}, From: first.Dot.Seq,
+	f := &protocol.Frame{Space: w.asked.Space, Origin: first.Dot.Origin, From: first.Dot.Seq,
 		Prev: first.prev, Last: ops[len(ops)-1].last}
 	old := map[string][]*session.Op{}
 	for _, o := range ops {

@@ -78,7 +78,7 @@ func joined(id session.CheckpointID, parts []session.Checkpoint) protocol.Checkp
 		}
 		chains := part.Chains
 		for origin, seq := range part.Held.All() {
-			h := protocol.OriginHead{Origin: origin, Head: protocol.Head{Seq: seq}} // without its chain it equals no head
+			h := protocol.OriginHead{Origin: origin, Seq: seq} // without its chain it equals no head
 			if len(chains) > 0 {
 				h.Chain, chains = chains[0], chains[1:]
 			}

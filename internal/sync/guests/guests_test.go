@@ -66,7 +66,7 @@ func (i *inn) note(f protocol.Fact) { i.g.Note(i.at, f); i.turn() }
 func (i *inn) grant(behind ...protocol.FeedSeq) { i.note(protocol.AttachGranted{Behind: behind}) }
 
 func (i *inn) holds(f protocol.FeedSeq) {
-	i.g.Told(i.at, protocol.Persisted{Feed: f.Feed, Head: protocol.Head{Seq: f.Seq}})
+	i.g.Told(i.at, protocol.Persisted{Feed: f.Feed, Seq: f.Seq})
 	i.turn()
 }
 
@@ -90,7 +90,7 @@ func (i *inn) want(doing, space string, want guests.Standing) {
 }
 
 func opOf(space string, seq vclock.Seq) protocol.FeedSeq {
-	return protocol.FeedSeq{Feed: protocol.Feed{Space: space, Origin: "edge-2~a"}, Seq: seq}
+	return protocol.FeedSeq{Space: space, Origin: "edge-2~a", Seq: seq}
 }
 
 // A space is taken when somebody comes; requests wait until the node holds what the
@@ -195,7 +195,7 @@ func TestGuestStaysUntilAllIsSent(t *testing.T) {
 	t.Parallel()
 	i := newInn(t)
 	i.grant()
-	wrote := protocol.FeedSeq{Feed: protocol.Feed{Space: "mall", Origin: "edge-1~a"}, Seq: 3}
+	wrote := protocol.FeedSeq{Space: "mall", Origin: "edge-1~a", Seq: 3}
 	i.holds(wrote)
 	if want := []string{"default", "mall"}; !slices.Equal(i.carries, want) {
 		t.Fatalf("with ops to be sent in mall the machine carries %q, want %q", i.carries, want)
@@ -211,8 +211,8 @@ func TestGuestStaysUntilAllIsSent(t *testing.T) {
 	if i.g.Carries("mall") {
 		t.Error("the space is carried although nobody uses it and all was sent")
 	}
-	i.g.Told(i.at, protocol.Replaced{Feed: wrote.Feed, Head: protocol.Head{Seq: 2}})
-	i.g.Told(i.at, protocol.Persisted{Feed: protocol.Feed{Space: "pier", Origin: "edge-1~a"}, Head: protocol.Head{Seq: 2}, Released: 2})
+	i.g.Told(i.at, protocol.Replaced{Feed: wrote.Feed, Seq: 2})
+	i.g.Told(i.at, protocol.Persisted{Space: "pier", Origin: "edge-1~a", Seq: 2, Released: 2})
 	i.turn()
 	if len(i.carries) != 1 {
 		t.Errorf("the machine carries %q, want nothing for what was sent", i.carries)

@@ -19,7 +19,7 @@ func TestRefreshedSpacesLeaveWhenCurrent(t *testing.T) {
 	guests.Refresh(i.g, i.at, released)
 	i.enter("used")
 	i.leave("used")
-	i.grant(protocol.FeedSeq{Feed: protocol.Feed{Space: "behind", Origin: "core-1~a"}, Seq: 3})
+	i.grant(protocol.FeedSeq{Space: "behind", Origin: "core-1~a", Seq: 3})
 	i.pass(time.Minute)
 	if want := []string{"default", "behind", "used"}; !slices.Equal(i.carries, want) {
 		t.Errorf("carries %v, want %v", i.carries, want)

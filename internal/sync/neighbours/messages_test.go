@@ -42,7 +42,7 @@ func (p *till) pull(from *till, own bool) (told []protocol.EdgeInput, wrong erro
 	var frames []*protocol.Frame
 	var wrote []string
 	if own {
-		wrote = from.near.WroteIn([]protocol.FeedHead{{Feed: from.Feed()}, {Feed: protocol.Feed{Space: "other", Origin: "x~y"}}})
+		wrote = from.near.WroteIn([]protocol.FeedHead{{Feed: from.Feed()}, {Space: "other", Origin: "x~y"}})
 	}
 	from.MustView(func(r session.Reader) (err error) {
 		frames, _, err = from.near.Lacks(r, heard, wrote)

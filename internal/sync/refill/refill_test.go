@@ -107,11 +107,11 @@ func TestRefillAtTheStart(t *testing.T) {
 		t.Error("during the first visit: want peers admitted and edges not")
 	}
 	v.grant(protocol.FeedSeq{Feed: feedOf("edge-1~a"), Seq: 3})
-	v.told(protocol.Persisted{Feed: feedOf("edge-1~a"), Head: protocol.Head{Seq: 2}})
+	v.told(protocol.Persisted{Feed: feedOf("edge-1~a"), Seq: 2})
 	if v.where() != first {
 		t.Errorf("with an op lacking it went to %q, want it to stay at %s", v.where(), first)
 	}
-	v.told(protocol.Persisted{Feed: feedOf("edge-1~a"), Head: protocol.Head{Seq: 3}})
+	v.told(protocol.Persisted{Feed: feedOf("edge-1~a"), Seq: 3})
 	if v.where() == first || v.where() == "" || v.r.Admits("edge-1") {
 		t.Errorf("with everything there it is at %q, admits edges %v, want the other peer first", v.where(), v.r.Admits("edge-1"))
 	}
@@ -166,12 +166,12 @@ func TestRefillEndsWithoutProgress(t *testing.T) {
 	v.grant(protocol.FeedSeq{Feed: feedOf("edge-1~a"), Seq: 30})
 	for seq := range vclock.Seq(5) { // slowly, but steadily
 		v.pass(RefillPatience - time.Second)
-		v.told(protocol.Persisted{Feed: feedOf("edge-1~a"), Head: protocol.Head{Seq: seq + 1}})
+		v.told(protocol.Persisted{Feed: feedOf("edge-1~a"), Seq: seq + 1})
 	}
 	if v.where() != first {
 		t.Fatalf("with progress it left for %q", v.where())
 	}
-	v.told(protocol.Persisted{Feed: feedOf("edge-2~a"), Head: protocol.Head{Seq: 9}}) // of no matter here
+	v.told(protocol.Persisted{Feed: feedOf("edge-2~a"), Seq: 9}) // of no matter here
 	v.pass(RefillPatience - time.Millisecond)
 	if v.where() != first {
 		t.Fatalf("it left for %q too early", v.where())
@@ -275,9 +275,9 @@ func TestRefillFindsForks(t *testing.T) {
 	if v.where() != first {
 		t.Error("it left before the ops were made again")
 	}
-	v.told(protocol.Replaced{Feed: f, Head: protocol.Head{Seq: 3}})
+	v.told(protocol.Replaced{Feed: f, Seq: 3})
 	v.grant(protocol.FeedSeq{Feed: f, Seq: 9}) // attached anew
-	v.told(protocol.Persisted{Feed: f, Head: protocol.Head{Seq: 9}})
+	v.told(protocol.Persisted{Feed: f, Seq: 9})
 	if v.where() == first {
 		t.Error("it stayed with everything there")
 	}
@@ -321,7 +321,7 @@ func TestRefillIncomplete(t *testing.T) {
 	if from, feeds, more := v.r.Incomplete(v.at); from != v.where() || feeds != 1 || more == 0 {
 		t.Errorf("%d feeds to come from %q, and %d spaces; want 1 and more from %s", feeds, from, more, v.where())
 	}
-	v.told(protocol.Persisted{Feed: feed, Head: protocol.Head{Seq: 9}})
+	v.told(protocol.Persisted{Feed: feed, Seq: 9})
 	if from, _, more := v.r.Incomplete(v.at); from == "" || more == 0 {
 		t.Error("complete although spaces are without an answer")
 	}
@@ -344,7 +344,7 @@ func TestVisitNeedsTheLastPart(t *testing.T) {
 			if v.where() != first || v.r.Refilled() {
 				t.Fatal("the visit has ended before the last part")
 			}
-			v.told(protocol.Persisted{Feed: feedOf("edge-1~a"), Head: protocol.Head{Seq: seq + 1}})
+			v.told(protocol.Persisted{Feed: feedOf("edge-1~a"), Seq: seq + 1})
 			if ends && seq == 5 {
 				v.note(protocol.PartAnswered{Core: first, N: 2})
 				break
@@ -433,7 +433,7 @@ func TestLongFillOutlastsAStall(t *testing.T) {
 	v.grant(protocol.FeedSeq{Feed: feedOf("edge-1~a"), Seq: 1000})
 	for seq := range vclock.Seq(2 * RefillWaitMax / time.Second) {
 		v.pass(time.Second)
-		v.told(protocol.Persisted{Feed: feedOf("edge-1~a"), Head: protocol.Head{Seq: seq + 1}})
+		v.told(protocol.Persisted{Feed: feedOf("edge-1~a"), Seq: seq + 1})
 	}
 	v.pass(RefillPatience + 2*RefillRetry)
 	if v.r.Settled() || v.where() != "core-2" {

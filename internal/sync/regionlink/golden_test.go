@@ -24,7 +24,7 @@ func TestGoldenMessages(t *testing.T) {
 func TestGoldenFrames(t *testing.T) {
 	t.Parallel()
 	frame := protocol.NewFrame(protocol.Feed{Space: "shop", Origin: "till-1~aaaaaaaa"}, protocol.Head{}, [][]byte{[]byte("op")})
-	m := message{Map: 2, Ops: &ops{place: place{Link: 9, N: 3, Through: 1}}, frames: []*protocol.Frame{&frame}}
+	m := message{Map: 2, Ops: &ops{Link: 9, N: 3, Through: 1}, frames: []*protocol.Frame{&frame}}
 	data, err := m.encode()
 	if err != nil {
 		t.Fatal(err)

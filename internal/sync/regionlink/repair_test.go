@@ -43,7 +43,7 @@ func TestOpsGoOnlyToRegionsThatHoldTheSpace(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		ask, err := protocol.AppendMessage(nil, protocol.OpAsk{Feed: protocol.Feed{Space: c.wanted, Origin: origin}, Seq: 1})
+		ask, err := protocol.AppendMessage(nil, protocol.OpAsk{Space: c.wanted, Origin: origin, Seq: 1})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -63,7 +63,7 @@ func (n *Node) hearHeld(p *peer, node string, number int, m *held) {
 	}
 	switch s := p.sender; {
 	case s == nil || s.link != m.Link || s.ended:
-		n.reply(node, message{Ops: &ops{place: place{Link: m.Link}}})
+		n.reply(node, message{Ops: &ops{Link: m.Link}})
 	case m.N == s.got+1:
 		s.hear(m)
 	case m.N > s.got:
@@ -74,7 +74,7 @@ func (n *Node) hearHeld(p *peer, node string, number int, m *held) {
 func (s *sender) end() {
 	if !s.ended {
 		s.ended = true
-		s.n.reply(s.node, message{Ops: &ops{place: place{Link: s.link}}})
+		s.n.reply(s.node, message{Ops: &ops{Link: s.link}})
 	}
 }
 

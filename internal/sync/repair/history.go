@@ -229,7 +229,7 @@ func fillGapFrom(tx session.Tx, space string, ops []protocol.Entry, now uint64) 
 		return 0, err
 	}
 	gap := rec.Fold
-	f := protocol.Frame{Feed: protocol.Feed{Space: space, Origin: op.Dot.Origin}, From: gap.First, Prev: gap.Before, Last: gap.Before}
+	f := protocol.Frame{Space: space, Origin: op.Dot.Origin, From: gap.First, Prev: gap.Before, Last: gap.Before}
 	for _, e := range ops[:gap.Last-gap.First+1] {
 		if !e.Hollow {
 			e.Hash = protocol.HashOp(e.Bytes)

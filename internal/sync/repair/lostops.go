@@ -82,7 +82,7 @@ func (s *Seeker) advance(r session.Reader) error {
 		space, dot, err = session.NextStandIn(r, "", vclock.Dot{})
 	}
 	if err == nil {
-		s.last = protocol.FeedSeq{Feed: protocol.Feed{Space: space, Origin: dot.Origin}, Seq: dot.Seq}
+		s.last = protocol.FeedSeq{Space: space, Origin: dot.Origin, Seq: dot.Seq}
 	}
 	return err
 }

@@ -181,7 +181,7 @@ func TestCoreIsAskedFirst(t *testing.T) {
 	op := session.OpKey(syncfixture.Space, sound.Origin(), 1)
 	var good []byte
 	if err := sound.Disk.View(func(r session.Reader) (err error) {
-		good, err = repair.AnswerOp(r, protocol.OpAsk{Feed: protocol.Feed{Space: syncfixture.Space, Origin: sound.Origin()}, Seq: 1})
+		good, err = repair.AnswerOp(r, protocol.OpAsk{Space: syncfixture.Space, Origin: sound.Origin(), Seq: 1})
 		return err
 	}); err != nil {
 		t.Fatal(err)
@@ -400,7 +400,7 @@ func TestRestoreFromAFoldBeyondTheHead(t *testing.T) {
 	for _, text := range []string{"a", "b", "c"} {
 		p.Open(syncfixture.Space, text)
 	}
-	ask := protocol.OpAsk{Feed: protocol.Feed{Space: syncfixture.Space, Origin: p.Origin()}, Seq: 3}
+	ask := protocol.OpAsk{Space: syncfixture.Space, Origin: p.Origin(), Seq: 3}
 	var same protocol.Chain
 	if err := p.Disk.View(func(r session.Reader) (err error) {
 		same, _, err = replica.ChainAt(r, ask.Feed, 1)

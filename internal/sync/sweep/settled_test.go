@@ -51,7 +51,7 @@ func TestMaySend(t *testing.T) {
 	t.Parallel()
 	now := time.UnixMilli(1 << 40)
 	heard := func(ago time.Duration, backlog uint64) health.Heard {
-		return health.Heard{NodeReport: protocol.NodeReport{Core: "c", Backlog: backlog, BacklogSince: 1 << 41}, At: uint64(now.Add(-ago).UnixMilli())}
+		return health.Heard{Core: "c", Backlog: backlog, BacklogSince: 1 << 41, At: uint64(now.Add(-ago).UnixMilli())}
 	}
 	minute := FreeingWait{Seen: time.Minute, Stored: time.Minute}
 	for name, c := range map[string]struct {

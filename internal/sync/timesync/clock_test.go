@@ -57,7 +57,7 @@ func TestProbeInVain(t *testing.T) {
 // TestAskTime tells the core how the asker's clock is.
 func TestAskTime(t *testing.T) {
 	t.Parallel()
-	r := clocksync.Report{Moment: clocksync.Moment{State: clocksync.StateHoldover, Known: true, Offset: -5, Bound: 7},
+	r := clocksync.Report{State: clocksync.StateHoldover, Known: true, Offset: -5, Bound: 7,
 		Alarm: clocksync.AlarmOffset, Drift: 11}
 	ask := AskTime("edge-1", &r)
 	want := protocol.ClockAsk{Node: "edge-1", State: clocksync.StateHoldover, Alarm: clocksync.AlarmOffset, Known: true,

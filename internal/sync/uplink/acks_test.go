@@ -50,7 +50,7 @@ func TestStoredAfterAStoreWasReplaced(t *testing.T) {
 		if stored() {
 			t.Fatalf("stored before the receipt of %s", store)
 		}
-		receipt := protocol.Receipt{Feed: f, Store: store, Head: protocol.Head{Seq: 3}}
+		receipt := protocol.Receipt{Feed: f, Store: store, Seq: 3}
 		u.stores.note(protocol.Received{Message: protocol.Receipts{Receipts: []protocol.Receipt{receipt}}}, nil)
 	}
 	if !stored() {
@@ -77,7 +77,7 @@ func TestNoLevelCoreBeforeTheAttach(t *testing.T) {
 	t.Parallel()
 	write, cause := vclock.Dot{Origin: "edge-1~a", Seq: 1}, vclock.Dot{Origin: "core-1~a", Seq: 9}
 	through := func(d vclock.Dot, seq vclock.Seq) []protocol.FeedSeq {
-		return []protocol.FeedSeq{{Feed: protocol.Feed{Space: syncfixture.Space, Origin: d.Origin}, Seq: seq}}
+		return []protocol.FeedSeq{{Space: syncfixture.Space, Origin: d.Origin, Seq: seq}}
 	}
 	h := &ackedHost{acks: backlog.Acks{Near: true}}
 	u := Uplink{host: h}
@@ -135,7 +135,7 @@ func TestLoweredConfirmationIsKeptAtOnce(t *testing.T) {
 	host := &keeps{}
 	u := Uplink{host: host, machine: machine, kept: keptAcks{stored: map[protocol.Feed]vclock.Seq{}}}
 	for _, seq := range []vclock.Seq{3, 5, 5, 4} {
-		u.kept.due.Note(protocol.FeedSeq{Feed: protocol.Feed{Space: syncfixture.Space, Origin: "edge-2~a"}, Seq: seq})
+		u.kept.due.Note(protocol.FeedSeq{Space: syncfixture.Space, Origin: "edge-2~a", Seq: seq})
 		u.KeepProgress()
 	}
 	if want := []string{"now", "later", "now"}; !slices.Equal(host.calls, want) {

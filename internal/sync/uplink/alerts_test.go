@@ -74,7 +74,7 @@ func TestIngestPaused(t *testing.T) {
 	}
 	deliver := protocol.Received{Message: protocol.Deliver{Attachment: 1, N: 1,
 		Frames: []protocol.Frame{m.(protocol.Upload).Frame}}}
-	first := protocol.OriginHead{Origin: other.Origin(), Head: protocol.Head{Seq: 1}}
+	first := protocol.OriginHead{Origin: other.Origin(), Seq: 1}
 	held := protocol.SpaceState{Space: syncfixture.Space, Feeds: []protocol.FeedState{{OriginHead: first}}}
 	for name, end := range map[string]func(*syncfixture.Host, *Uplink){
 		"it is taken":      func(s *syncfixture.Host, u *Uplink) { grant(s, u, held); u.Input(deliver) },

@@ -552,7 +552,7 @@ func TestHashesGoWithTheOutbox(t *testing.T) {
 
 func TestDespair(t *testing.T) {
 	t.Parallel()
-	ask := protocol.OpAsk{Feed: protocol.Feed{Space: syncfixture.Space, Origin: "edge-1~a"}, Seq: 5}
+	ask := protocol.OpAsk{Space: syncfixture.Space, Origin: "edge-1~a", Seq: 5}
 	var d LostOps
 	var at protocol.Instant
 	try := func(known vclock.Seq, told bool) bool {

@@ -16,7 +16,7 @@ import (
 func TestHeldUp(t *testing.T) {
 	t.Parallel()
 	what := func(o vclock.Origin, after vclock.Seq) origins.Reaction {
-		return origins.Reaction{Reissue: &protocol.FeedSeq{Feed: protocol.Feed{Space: syncfixture.Space, Origin: o}, Seq: after}}
+		return origins.Reaction{Reissue: &protocol.FeedSeq{Space: syncfixture.Space, Origin: o, Seq: after}}
 	}
 	var h HeldUp
 	minute := protocol.Instant(time.Minute)

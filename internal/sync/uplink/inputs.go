@@ -42,7 +42,7 @@ func Lookup(r session.Reader, l protocol.LookupChain) (in protocol.ChainAt, dama
 	if damage, err = storeread.SplitDamage(err); err != nil {
 		return protocol.ChainAt{}, nil, err
 	}
-	in = protocol.ChainAt{Feed: l.Feed, Head: protocol.Head{Seq: l.Seq}, OK: ok && damage == nil}
+	in = protocol.ChainAt{Feed: l.Feed, Seq: l.Seq, OK: ok && damage == nil}
 	if in.OK {
 		in.Chain = chain
 	}

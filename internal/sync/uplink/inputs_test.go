@@ -18,13 +18,13 @@ func TestToldDropsOldHeads(t *testing.T) {
 	s := syncfixture.NewHost(t, "edge-1")
 	u := startUplink(s, Config{})
 	f := protocol.Feed{Space: syncfixture.Space, Origin: "edge-1~a"}
-	head := func(n vclock.Seq) protocol.Persisted { return protocol.Persisted{Feed: f, Head: protocol.Head{Seq: n}} }
+	head := func(n vclock.Seq) protocol.Persisted { return protocol.Persisted{Feed: f, Seq: n} }
 	for i, c := range []struct {
 		in    protocol.EdgeInput
 		stale bool
 	}{
 		{head(3), false}, {head(3), true}, {head(2), true}, {head(4), false}, {protocol.Wake{}, false},
-		{protocol.Replaced{Feed: f, Head: protocol.Head{Seq: 1}}, false}, {head(1), true}, {head(2), false},
+		{protocol.Replaced{Feed: f, Seq: 1}, false}, {head(1), true}, {head(2), false},
 	} {
 		s.Inputs = nil
 		u.Input(c.in)
@@ -71,7 +71,7 @@ func TestSubjectHead(t *testing.T) {
 	broken := append([]byte{}, sound...)
 	broken[len(broken)/2] ^= 4
 	ask := protocol.AskSubject{Feed: p.Feed(), Attempt: 8}
-	foreign := protocol.AskSubject{Feed: protocol.Feed{Space: syncfixture.Space, Origin: "edge-2~a"}, Attempt: 8}
+	foreign := protocol.AskSubject{Space: syncfixture.Space, Origin: "edge-2~a", Attempt: 8}
 	for _, c := range []struct {
 		name string
 		ask  protocol.AskSubject

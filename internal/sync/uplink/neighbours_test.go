@@ -151,7 +151,7 @@ func TestReissueKnowsOfNeighbours(t *testing.T) {
 	check := func(want vclock.Seq) {
 		t.Helper()
 		before := answers
-		u.reissue(origins.Reaction{Reissue: &protocol.FeedSeq{Feed: protocol.Feed{Space: "other", Origin: "edge-1~former00"}}})
+		u.reissue(origins.Reaction{Reissue: &protocol.FeedSeq{Space: "other", Origin: "edge-1~former00"}})
 		leave := hear()
 		s.MustUpdate(func(tx session.Tx) error {
 			_, err := w.r.Do(tx, s.Rep, replica.Now{Wall: s.WallTime}, origins.Identity{})
@@ -174,7 +174,7 @@ func TestReissueKnowsOfNeighbours(t *testing.T) {
 	shows, err := protocol.DecodeMessage(h.asked[0])
 	ask, _ := shows.(protocol.Attach)
 	ask.Everything, ask.Spaces = false, []protocol.SpaceHeads{{Space: syncfixture.Space, Left: true,
-		Feeds: []protocol.OriginHead{{Origin: own.Origin, Head: protocol.Head{Seq: 1, Chain: protocol.Chain{1}}}}}}
+		Feeds: []protocol.OriginHead{{Origin: own.Origin, Seq: 1, Chain: protocol.Chain{1}}}}}
 	if h.asked[0], _ = protocol.AppendMessage(nil, ask); err != nil || h.asked[0] == nil {
 		t.Fatalf("no question: %v", err)
 	}

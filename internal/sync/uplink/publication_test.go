@@ -72,7 +72,7 @@ func TestPublicationIsBounded(t *testing.T) {
 		"by its bytes in memory":   {protocol.Zstd, 2, nil, 11},
 		"by a voucher":             {protocol.Zstd, 1, &protocol.Voucher{}, 1},
 	} {
-		ask := protocol.Publish{Feed: protocol.Feed{Space: "s", Origin: "edge-1~a"}, From: 1, Through: 99, MaxFrames: protocol.MaxBatchFrames}
+		ask := protocol.Publish{Space: "s", Origin: "edge-1~a", From: 1, Through: 99, MaxFrames: protocol.MaxBatchFrames}
 		pub, err := ReadPublication(nil, ask, c.compression, func(_ session.Reader, p protocol.Publish) (*protocol.Frame, error) {
 			f := protocol.NewFrame(p.Feed, protocol.Head{Seq: p.From - 1}, slices.Repeat([][]byte{op}, c.ops))
 			f.Voucher = c.voucher

@@ -42,7 +42,7 @@ func TestHeldUpDuringAWrite(t *testing.T) {
 	t.Parallel()
 	o := &operator{}
 	u := &Uplink{host: o, machine: new(protocol.Edge), state: stateRewriting, origin: o.Origin(), Availability: &Availability{}}
-	forked := protocol.FeedSeq{Feed: protocol.Feed{Space: "shop", Origin: o.Origin()}, Seq: 7}
+	forked := protocol.FeedSeq{Space: "shop", Origin: o.Origin(), Seq: 7}
 	u.heldUp.Add(o.now, origins.Reaction{Reissue: &forked})
 	o.now = o.now.Later(repair.RepairEvery)
 	u.Tick()
@@ -74,7 +74,7 @@ func TestNotReissued(t *testing.T) {
 		s.Open(syncfixture.Space, "a")
 		s.Open(syncfixture.Space, "b")
 		s.Failing, s.Temporary = c.err, c.passing
-		forked := protocol.FeedSeq{Feed: protocol.Feed{Space: syncfixture.Space, Origin: s.Origin()}, Seq: 1}
+		forked := protocol.FeedSeq{Space: syncfixture.Space, Origin: s.Origin(), Seq: 1}
 		u.reissue(origins.Reaction{Renew: true, Reissue: &forked})
 		renewed := s.Renewed
 		s.Time = s.Time.Later(repair.RepairEvery)

@@ -52,7 +52,7 @@ func (e *newcomer) start() {
 func (e *newcomer) attach(ops int) {
 	granted := protocol.AttachGranted{Core: "core-1"}
 	if ops > 0 {
-		granted.Behind = []protocol.FeedSeq{{Feed: protocol.Feed{Space: syncfixture.Space, Origin: e.core.Origin()}, Seq: 2}}
+		granted.Behind = []protocol.FeedSeq{{Space: syncfixture.Space, Origin: e.core.Origin(), Seq: 2}}
 	}
 	e.u.Availability.observe(protocol.Incoming{}, []protocol.Fact{granted}, false)
 	e.u.Wake()
@@ -275,7 +275,7 @@ func TestRewriteDropsSessions(t *testing.T) {
 	e.fetch()
 	e.core.Open(syncfixture.Space, "other")
 	served := e.visit("other")
-	e.u.giveWay(protocol.FeedSeq{Feed: protocol.Feed{Space: syncfixture.Space, Origin: e.core.Origin()}})
+	e.u.giveWay(protocol.FeedSeq{Space: syncfixture.Space, Origin: e.core.Origin()})
 	e.Rewritten(origins.Reissued{}, nil)
 	e.answer(nil)
 	if e.set != nil || *served != nil {

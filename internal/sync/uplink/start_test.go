@@ -93,7 +93,7 @@ func TestStartLeavesOutCoveredFeeds(t *testing.T) {
 func TestRebaseWritesNothingToADeletedSpace(t *testing.T) {
 	t.Parallel()
 	s := syncfixture.NewHost(t, "edge-1")
-	readBefore := protocol.Checkpoint{ID: session.CheckpointID{1}, Heads: []protocol.OriginHead{{Origin: "edge-2~a", Head: protocol.Head{Seq: 1}}}}
+	readBefore := protocol.Checkpoint{ID: session.CheckpointID{1}, Heads: []protocol.OriginHead{{Origin: "edge-2~a", Seq: 1}}}
 	startUplink(s, Config{}).rebase(syncfixture.Space, readBefore)
 	s.MustUpdate(func(tx session.Tx) error {
 		baseline, feeds, err := replica.Differing(tx, syncfixture.Space)

@@ -32,7 +32,7 @@ func TestOrderOfInputs(t *testing.T) {
 	if len(s.Inputs) > 0 {
 		t.Fatalf("got %v during a write, want nothing", s.Inputs)
 	}
-	u.goOn(protocol.NotRemade{Feed: protocol.Feed{Space: syncfixture.Space, Origin: s.Origin()}})
+	u.goOn(protocol.NotRemade{Space: syncfixture.Space, Origin: s.Origin()})
 	var got []string
 	for _, in := range s.Inputs {
 		got = append(got, fmt.Sprintf("%T", in))
@@ -54,9 +54,9 @@ func TestForksInTurn(t *testing.T) {
 	var forked []protocol.FeedSeq
 	var want []protocol.EdgeInput
 	for _, o := range []vclock.Origin{"edge-2~aaaaaaaa", "edge-3~aaaaaaaa"} {
-		f := protocol.FeedSeq{Feed: protocol.Feed{Space: syncfixture.Space, Origin: o}, Seq: 3}
+		f := protocol.FeedSeq{Space: syncfixture.Space, Origin: o, Seq: 3}
 		forked = append(forked, f)
-		want = append(want, protocol.Replaced{Feed: f.Feed, Head: protocol.Head{Seq: f.Seq}})
+		want = append(want, protocol.Replaced{Feed: f.Feed, Seq: f.Seq})
 		u.facts = append(u.facts, protocol.Forked{Feed: f.Feed, After: f.Seq, At: f.Seq + 1})
 	}
 	u.react()
@@ -65,7 +65,7 @@ func TestForksInTurn(t *testing.T) {
 		if !slices.Equal(s.GaveWay, forked[:i+1]) {
 			t.Fatalf("got %v to give way, want %v", s.GaveWay, forked[:i+1])
 		}
-		s.Rewritten(origins.Reissued{Cut: []protocol.FeedHead{{Feed: f.Feed, Head: protocol.Head{Seq: f.Seq}}}}, nil)
+		s.Rewritten(origins.Reissued{Cut: []protocol.FeedHead{{Feed: f.Feed, Seq: f.Seq}}}, nil)
 	}
 	want = append(want, protocol.Incoming{})
 	if !slices.Equal(s.Inputs, want) {

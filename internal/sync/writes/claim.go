@@ -31,9 +31,9 @@ func (w Write) claim(h Host, do session.ClaimTool) (Outcome, error) {
 
 	// A call that is done already is no error: the client is shown its result.
 	if refused, ok := errors.AsType[*views.ToolError](err); ok && errors.Is(err, session.ErrToolDone) {
-		done := Outcome{}
-		done.Tool = &refused.Tool
-		done.Replayed = true
+		done := Outcome{
+			Tool:     &refused.Tool,
+			Replayed: true}
 		return done, nil
 	}
 	return out, err
@@ -85,9 +85,9 @@ func (w Write) arbitrate(h Host, do session.ClaimTool, ask protocol.ClaimAsk) (O
 		if errors.Is(err, arbiter.ErrNoArbiter) {
 			err = undecided
 		}
-		out := Outcome{Core: true}
-		out.Tool = verdict.Tool
-		out.Replayed = true
+		out := Outcome{Core: true,
+			Tool:     verdict.Tool,
+			Replayed: true}
 		return out, err
 	}
 

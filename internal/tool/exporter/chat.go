@@ -57,7 +57,7 @@ func (ex *exporter) fetchChat(ctx context.Context, entry excerpt.Entry) (fetched
 	if chat != nil {
 		chat.Approvals = asked
 	}
-	return fetched{Conversation: chatfile.Conversation{ID: d.ID}, chat: chat, gone: chat == nil}, nil
+	return fetched{ID: d.ID, chat: chat, gone: chat == nil}, nil
 }
 
 // readWhole makes a call that fails if the node lacks something. Unless noWait is set, it waits for what is lacking.

@@ -38,7 +38,7 @@ func (ex *exporter) handleReadError(id string, err error) fetched {
 	if isAway(err) {
 		ex.noWait.Store(true)
 	}
-	return fetched{Conversation: chatfile.Conversation{ID: id}, away: isAway(err), err: fmt.Errorf("session %s: %w", id, err)}
+	return fetched{ID: id, away: isAway(err), err: fmt.Errorf("session %s: %w", id, err)}
 }
 
 // fetchCopy reads a session for the formats that are made from its copy.

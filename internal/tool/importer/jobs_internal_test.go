@@ -8,8 +8,6 @@ import (
 	"testing"
 
 	"golang.org/x/sync/semaphore"
-
-	"github.com/causeway-sync/causeway/internal/chatfile"
 )
 
 // The reader hands out no conversation for which there is no room, however many workers wait.
@@ -31,7 +29,7 @@ func TestImportIsBoundedByBytes(t *testing.T) {
 	if err := <-done; err == nil || len(jobs) > 0 {
 		t.Errorf("readFile = %v with %d further conversations, want it to wait after 3", err, len(jobs))
 	}
-	j := job{Document: chatfile.Document{JSON: make([]byte, maxImportBytes+1)}}
+	j := job{JSON: make([]byte, maxImportBytes+1)}
 	if j.weight() != maxImportBytes {
 		t.Errorf("weight of a large conversation = %d, want all the room", j.weight())
 	}

@@ -67,7 +67,7 @@ func (p *uploadReader) Read(b []byte) (int, error) {
 
 // Upload returns a reader for a long body. It extends the deadlines for as long as the bytes come fast enough.
 func Upload(w http.ResponseWriter, r *http.Request) io.Reader {
-	return &uploadReader{Reader: r.Body, pace: pace{control: http.NewResponseController(w)}}
+	return &uploadReader{Reader: r.Body, control: http.NewResponseController(w)}
 }
 
 // downloadWriter writes an answer for as long as somebody takes it.

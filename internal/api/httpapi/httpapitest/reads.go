@@ -96,7 +96,7 @@ func (s *Service) ModelView(_ context.Context, space, id string, q service.Messa
 // Search reads the messages themselves.
 func (s *Service) Search(_ context.Context, space string, q search.Query) (search.Answer, error) {
 	return read(s, func(r session.Reader) (search.Answer, error) {
-		return (&search.Space{Source: search.Source{Reader: r, Space: space}}).Run(q)
+		return (&search.Space{Reader: r, Space: space}).Run(q)
 	})
 }
 

@@ -115,7 +115,7 @@ func (c *fleetCopy) persisted() []protocol.Persisted {
 func (c *fleetCopy) chainAt(id protocol.Feed, n vclock.Seq) (protocol.ChainAt, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	at := protocol.ChainAt{Feed: id, Head: protocol.Head{Seq: n}}
+	at := protocol.ChainAt{Feed: id, Seq: n}
 	err := c.store.View(func(r session.Reader) (err error) {
 		at.Chain, at.OK, err = replica.ChainAt(r, id, n)
 		return err

@@ -168,7 +168,7 @@ func (h *History) chainAt(id protocol.Feed, n vclock.Seq) protocol.ChainAt {
 	defer h.mu.Unlock()
 	f := h.find(id, n)
 	if f == nil {
-		return protocol.ChainAt{Feed: id, Head: protocol.Head{Seq: n}}
+		return protocol.ChainAt{Feed: id, Seq: n}
 	}
 	return protocol.ChainAt{Feed: id, Head: f.headAt(n), OK: true}
 }
