@@ -1,4 +1,6 @@
 // With `node --import`, gives tests the client of client.mjs.
-import { register } from "node:module";
+import { registerHooks } from "node:module";
 
-register("./resolve.mjs", import.meta.url);
+const client = new URL("client.mjs", import.meta.url).href;
+
+registerHooks({ resolve: (specifier, context, next) => next(specifier === "@causeway-sync/client" ? client : specifier, context) });
