@@ -100,13 +100,16 @@ export class Merge {
 
   /**
    * The writes of both branches are applied in turn. That loses some if one replaces all, or a task ran twice.
+   * An update of the earlier branch is lost too, except for its new messages: updateState stores a snapshot and no writes.
    * @param {string[][]} branches
    */
   async #checkDeltas(branches) {
     for (const channel of this.deltas) {
       const [first, second] = await Promise.all(branches.map((branch) => this.#updates(channel, branch)));
       const later = await Promise.all([...second.values()].flat().map((one) => this.values.decode(one)));
-      if (first.size && later.some(overwrites) || [...first.keys()].some((task) => second.has(task))) this.conflicts.add(channel);
+      const snapshots = branches[0].map((one) => this.values.archive.checkpoints.get(one)).filter(({ values }) => channel in values);
+      const updated = (await Promise.all(snapshots.map(({ metadata }) => this.values.decode(metadata)))).some(({ source }) => source === "update");
+      if (updated || first.size && later.some(overwrites) || [...first.keys()].some((task) => second.has(task))) this.conflicts.add(channel);
     }
   }
 

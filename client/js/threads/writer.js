@@ -2,10 +2,11 @@
 
 import { randomBytes } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
-import { INTERRUPT, WRITES_IDX_MAP } from "@langchain/langgraph-checkpoint";
+import { DeltaSnapshot, INTERRUPT, WRITES_IDX_MAP, isDeltaSnapshot } from "@langchain/langgraph-checkpoint";
 import { bySaver } from "../questions.js";
 import { place } from "./archive.js";
 import { isStandIn, openCaller, withStandIns } from "./calls.js";
+import { deltaHistory } from "./deltas.js";
 import { LOST, REDACTED, UNREAD, revisionOf } from "./edits.js";
 import { asChat, isCall } from "./items.js";
 import { CONTROL } from "./merge.js";
@@ -71,9 +72,15 @@ export class Writer {
     };
     const stored = (channel) => given[channel] !== undefined && (parentId || channel in changed || metadata.source === "fork");
     if (this.channel && !ns) {
-      await this.#conversation(entry, given, parent, [...note.seen ?? [], ...fork?.seen ?? []]);
+      const snapshot = listInSnapshot(given[this.channel]), updated = metadata.source === "update" ? snapshot : undefined;
+      const added = updated ? await this.#addedIn(updated, entry) : [];
+      await this.#conversation(entry, given, parent, [...note.seen ?? [], ...fork?.seen ?? []], updated, added);
+      // As a plain object, the snapshot refers to the session's messages, so edits and redactions reach it.
+      if (snapshot) entry.values[this.channel] = values.shorten(await values.encode({ ...new DeltaSnapshot(snapshot) }));
       if (!stored(this.channel)) delete entry.values[this.channel];
-      if (read.woven && !entry.values[this.channel]) entry.woven = values.shorten(read.woven);
+      // A merge replays the writes of an earlier branch, and not its snapshots.
+      const woven = [...read.woven ?? [], ...await Promise.all(added.map((one) => values.encode(one, 1)))];
+      if (woven.length && (snapshot || !entry.values[this.channel])) entry.woven = values.shorten(woven);
     }
     for (const channel of Object.keys(given).filter((one) => stored(one) && !entry.values[one])) {
       const former = parent?.values[channel], stays = former && !(channel in changed) && parent.versions[channel] === versions[channel];
@@ -107,11 +114,13 @@ export class Writer {
   #leaveOutLater(given, note) {
     const { values, channel } = this;
     let later = new Set(values.names(note.later));
-    if (Array.isArray(given[channel])) {
+    const inSnapshot = listInSnapshot(given[channel]), list = inSnapshot ?? given[channel];
+    if (Array.isArray(list)) {
       // A later message that the update itself removes or replaces is the caller's choice.
       const isUntouched = (one) => later.has(values.name(one)) && this.thread.conversation.line(values.name(one)).standsFor(one);
-      later = new Set(given[channel].filter(isUntouched).map((one) => values.name(one)));
-      given[channel] = given[channel].filter((one) => !later.has(values.name(one)));
+      later = new Set(list.filter(isUntouched).map((one) => values.name(one)));
+      const earlier = list.filter((one) => !later.has(values.name(one)));
+      given[channel] = inSnapshot ? new DeltaSnapshot(earlier) : earlier;
     }
     for (const key of ["seen", "woven"]) note[key] &&= values.encodeNames(values.names(note[key]).filter((name) => !later.has(name)));
   }
@@ -155,8 +164,10 @@ export class Writer {
    * @param {Record<string, any>} given
    * @param {Entry | undefined} parent
    * @param {any[]} seen
+   * @param {any[] | undefined} updated the snapshot of a DeltaChannel that updateState has made
+   * @param {Message[]} added the new messages in that snapshot
    */
-  async #conversation(entry, given, parent, seen) {
+  async #conversation(entry, given, parent, seen, updated, added) {
     const { values, channel } = this, { lines } = this.thread.conversation, former = parent?.values[channel];
     const own = this.thread.archive.own(parent), known = [own?.left, seen.filter(({ span }) => lines.has(span[1]))], isList = Array.isArray(given[channel]);
     // New input discards the writes of an unfinished step, but their messages were said.
@@ -173,9 +184,24 @@ export class Writer {
       const callers = new Set([...parent?.closed ?? [], ...withStandIns(given[channel]), await this.#cutShort(list, given, parent)]);
       const closed = this.#state.filter((name) => callers.has(name));
       if (closed.length) entry.closed = closed;
-    } else if (channel in entry.versions && atRest(given)) await this.#release(parent);
+    } else if (channel in entry.versions) {
+      this.#publish(added, upcoming(Object.keys(given)), true);
+      for (const name of added.flatMap((one) => values.name(one) ?? [])) this.#left.add(name); // no write names them
+      if (atRest(given)) await this.#release(updated?.toReversed() ?? this.#latestWrites(parent));
+    }
     this.#publish(given[START]?.[channel], [], false);
     if (this.#left.size) entry.left = values.shorten(values.encodeNames(this.#left), parent?.left);
+  }
+
+  /**
+   * The messages of a snapshot that neither the session nor the DeltaChannel had before. updateState stores no writes for those.
+   * @param {any[]} snapshot @param {Entry} entry
+   */
+  async #addedIn(snapshot, entry) {
+    const { seed, writes } = await deltaHistory(this.values, entry, this.channel, this.channel);
+    const former = [listInSnapshot(seed) ?? seed, ...writes.map(([, , value]) => value)].flat();
+    const known = new Set(former.map((/** @type {any} */ one) => one?.id));
+    return snapshot.filter((one) => isMessage(one) && !known.has(one.id) && !this.values.name(one));
   }
 
   /**
@@ -220,20 +246,32 @@ export class Writer {
 
   /**
    * Publishes the answer that was held back in a DeltaChannel, whose checkpoints have no list of messages.
+   * @param {Iterable<any> | AsyncIterable<any>} writes the latest first
+   */
+  async #release(writes) {
+    const removed = new Set();
+    for await (const value of writes) {
+      if (value?.type === "remove") removed.add(value.id);
+      if (!isMessage(value) || removed.has(value.id)) continue;
+      const answer = this.#asAnswer(value);
+      if (this.values.name(answer) || !this.#shows(answer, [], true)) return;
+      this.#append(answer);
+      this.#left.add(nameOf(answer.id)); // the state has its own copy
+      return;
+    }
+  }
+
+  /**
+   * What was written to the conversation since the last input, the latest first. The snapshot of an update replaces all before it.
    * @param {Entry | undefined} parent
    */
-  async #release(parent) {
-    const removed = new Set();
+  async* #latestWrites(parent) {
+    const { values, channel } = this;
     for (let entry = parent; entry && !(START in entry.values); entry = this.thread.archive.checkpoints.get(place("", entry.parent))) {
-      for (const value of (await Promise.all(this.#written(entry).map((one) => this.values.decode(one)))).flat().reverse()) {
-        if (value?.type === "remove") removed.add(value.id);
-        if (!isMessage(value) || removed.has(value.id)) continue;
-        const answer = this.#asAnswer(value);
-        if (this.values.name(answer) || !this.#shows(answer, [], true)) return;
-        this.#append(answer);
-        this.#left.add(nameOf(answer.id)); // the state has its own copy
-        return;
-      }
+      yield* (await Promise.all(this.#written(entry).map((one) => values.decode(one)))).flat().reverse();
+      if (!entry.values[channel] || (await values.decode(entry.metadata)).source !== "update") continue;
+      yield* listInSnapshot(await values.decode(entry.values[channel]))?.reverse() ?? [];
+      return;
     }
   }
 
@@ -257,7 +295,8 @@ export class Writer {
    */
   resume(checkpoint) {
     this.#adoptTurn(checkpoint);
-    this.#state = this.values.names([checkpoint.values[this.channel], checkpoint.values[START], this.#written(checkpoint)]);
+    const value = this.values.resolve(checkpoint.values[this.channel] ?? []), list = Array.isArray(value) ? value : []; // a snapshot may lack the last answer
+    this.#state = this.values.names([list, checkpoint.values[START], this.#written(checkpoint)]);
     this.#left = new Set(this.values.names(checkpoint.left));
     this.#aside = new Set(this.values.asides(checkpoint.values[this.channel]).keys());
   }
@@ -330,6 +369,9 @@ export class Writer {
     line.revise(edited);
   }
 }
+
+/** @param {any} value @returns {any[] | undefined} */
+const listInSnapshot = (value) => (isDeltaSnapshot(value) && Array.isArray(value.value) ? value.value : undefined);
 
 /** @param {Record<string, unknown>} versions @param {string} prefix */
 const noteIn = (versions, prefix) => JSON.parse(Object.keys(versions).find((key) => key.startsWith(`${prefix}{`))?.slice(prefix.length) ?? "{}");

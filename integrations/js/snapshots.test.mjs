@@ -1,0 +1,82 @@
+// updateState stores a DeltaChannel as a snapshot, and shows the checkpointer no writes.
+import assert from "node:assert/strict";
+import { randomUUID } from "node:crypto";
+import { test } from "node:test";
+import { AIMessage, HumanMessage, RemoveMessage } from "@langchain/core/messages";
+import { Annotation, DeltaChannel, START, StateGraph, messagesDeltaReducer } from "@langchain/langgraph";
+import { CausewaySaver } from "@causeway-sync/client/langgraph";
+import { clientOf, edges, link, until } from "./cluster.mjs";
+
+const clients = edges.map((node) => clientOf(node));
+const builder = () => new StateGraph(Annotation.Root({ messages: new DeltaChannel(messagesDeltaReducer) }))
+  .addNode("model", ({ messages }) => ({ messages: [new AIMessage(`re ${messages.at(-1).text}`)] })).addEdge(START, "model");
+
+/** A thread at a site. Each call has a new worker. */
+function threadAt(site, id, options = {}) {
+  const config = { configurable: { thread_id: id } }, session = clients[site].session(id);
+  const graph = () => builder().compile({ checkpointer: new CausewaySaver(clients[site], { prefix: "", ...options }) });
+  return {
+    session,
+    say: (content) => graph().invoke({ messages: [new HumanMessage({ id: content, content })] }, config),
+    update: (content) => graph().updateState(config, { messages: [new AIMessage({ id: content, content })] }, "model"),
+    texts: async () => (await graph().getState(config)).values.messages.map(({ text }) => text),
+    conflicts: async () => Object.keys((await graph().getState(config)).metadata.conflicts ?? {}),
+    shown: async () => (await session.messages()).messages.map(({ content }) => content),
+  };
+}
+
+test("the messages of an update are in the session once", async () => {
+  const thread = threadAt(0, randomUUID()), all = ["a", "re a", "one", "other", "two", "b", "re b"];
+  await thread.say("a");
+  await thread.update("one");
+  await thread.session.append({ role: "user", content: "other" });
+  await thread.update("two");
+  await thread.say("b");
+  assert.deepEqual([await thread.texts(), await thread.shown()], [all, all]);
+});
+
+test("an update publishes no earlier message that was kept out of the session", async () => {
+  const id = randomUUID(), thread = threadAt(0, id);
+  await threadAt(0, id, { publish: ({ type }) => type === "human" }).say("a");
+  await thread.update("one");
+  await thread.update("two");
+  assert.deepEqual([await thread.texts(), await thread.shown()], [["a", "re a", "one", "two"], ["a", "one", "two"]]);
+});
+
+for (const node of ["model", "check.after_model"]) {
+  test(`an update as ${node} replaces an answer that was held back`, async () => {
+    const id = randomUUID(), config = { configurable: { thread_id: id } };
+    const graph = builder().addNode("check.after_model", () => ({})).addEdge("model", "check.after_model")
+      .compile({ checkpointer: new CausewaySaver(clients[0], { prefix: "" }), interruptBefore: ["check.after_model"] });
+    const { messages } = await graph.invoke({ messages: [new HumanMessage("a")] }, config);
+    await graph.updateState(config, { messages: [new RemoveMessage({ id: messages.at(-1).id }), new AIMessage("no comment")] }, node);
+    await graph.invoke(null, config);
+    assert.deepEqual(await threadAt(0, id).shown(), ["a", "no comment"]);
+  });
+}
+
+test("edits and redactions reach a snapshot", async () => {
+  const id = randomUUID(), thread = threadAt(0, id), path = `/v1/spaces/default/sessions/${id}/messages`;
+  await thread.say("a");
+  await thread.update("one");
+  await clients[0].call("PATCH", `${path}/a`, { body: { content: "b" } });
+  await clients[0].call("DELETE", `${path}/one`);
+  assert.deepEqual(await thread.texts(), ["b", "re a"]);
+});
+
+test("a merge keeps the messages of an update in the earlier branch, and lists a conflict", async (t) => {
+  const id = randomUUID(), here = threadAt(0, id), there = threadAt(1, id);
+  const synced = () => until(async () => {
+    const versions = await Promise.all([here, there].map(({ session }) => session.document().then(({ version }) => version, () => undefined)));
+    return versions[0] && versions[0] === versions[1];
+  });
+  await here.say("a");
+  await synced();
+  t.after(() => link(2, true));
+  await link(2, false);
+  await here.update("one");
+  await there.say("b");
+  await link(2, true);
+  await synced();
+  assert.deepEqual([await here.texts(), await here.conflicts()], [["a", "re a", "one", "b", "re b"], ["messages"]]);
+});
