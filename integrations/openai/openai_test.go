@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"path/filepath"
 	"testing"
 	"time"
 
@@ -79,8 +80,8 @@ func program(t *testing.T, name string, args ...string) {
 func TestPython(t *testing.T) {
 	t.Parallel()
 	need.Full(t)
-	need.Made(t, "integrations/python/.venv")
-	program(t, "../python/.venv/bin/python", "-m", "pytest", "-q", "--tb=short", "test_sdk.py", "test_chat.py", "test_guide.py", "test_agents_sdk.py", "test_graph.py")
+	python := filepath.Join(need.Made(t, "integrations/python/.venv"), "bin", "python")
+	program(t, python, "-m", "pytest", "-q", "--tb=short", "test_sdk.py", "test_chat.py", "test_guide.py", "test_agents_sdk.py", "test_graph.py")
 }
 
 func TestFrameworks(t *testing.T) {

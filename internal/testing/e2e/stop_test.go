@@ -158,7 +158,7 @@ func TestStoppingNodeAcknowledgesStoredWrite(t *testing.T) {
 // TestClientsLeaveAStoppingNode: each library makes the write at the next node, under the same key.
 func TestClientsLeaveAStoppingNode(t *testing.T) {
 	t.Parallel()
-	const python = "../../../client/python/.venv/bin/python"
+	python := filepath.Join(need.Repository(t), "client/python/.venv/bin/python")
 	for name, command := range map[string][]string{
 		"go":           nil,
 		"javascript":   {"node", "testdata/append.mjs"},
