@@ -43,7 +43,10 @@ func (p *pipes) overHTTP2On(t *testing.T, conn net.Conn) *pipes {
 // eachProtocol runs a test in a bubble for each version of HTTP. The test connects to its server with over.
 func eachProtocol(t *testing.T, test func(t *testing.T, over func(*pipes) *pipes)) {
 	t.Run("HTTP1", func(t *testing.T) {
-		synctest.Test(t, func(t *testing.T) { test(t, func(p *pipes) *pipes { return p }) })
+		synctest.Test(t, func(t *testing.T) {
+			defer synctest.Sleep(time.Second) // net/http lingers before it closes a connection with an unread body
+			test(t, func(p *pipes) *pipes { return p })
+		})
 	})
 	t.Run("HTTP2", func(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) { test(t, func(p *pipes) *pipes { return p.overHTTP2(t) }) })

@@ -109,7 +109,7 @@ func TestStreamGarbage(t *testing.T) {
 		{"invalid UTF-8", text(0x81, "\xff\xfe"), 1007},
 		{"too large", append(long(push.MaxMessageBytes+1), 0, 0, 0, 0), 1009},
 		{"absurdly large", append(long(1<<62), 0, 0, 0, 0), 1009},
-		{"negative length", append(long(1<<64-16), 0, 0, 0, 0), 1009},
+		{"negative length", append(long(1<<64-16), 0, 0, 0, 0), 1002},
 		{"bomb", bomb(t), 1009},
 		{"client ends", wsraw.AppendFrame(nil, wsraw.Close, []byte("\x03\xe8bye")), 1000},
 	} {

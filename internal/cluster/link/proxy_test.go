@@ -293,7 +293,7 @@ func TestWebSocketOfAStranger(t *testing.T) {
 	}
 	for want, handler := range map[string]http.HandlerFunc{
 		credentials.ErrImpostor.Error(): accepting(func(s *stream) { splice(s, stranger.addr) }),
-		"malformed WebSocket frame":     sending("\x82\x7f\xff\xff\xff\xff\xff\xff\xff\xf0"),
+		"protocol error":                sending("\x82\x7f\xff\xff\xff\xff\xff\xff\xff\xf0"),
 		"too large":                     sending("\x82\x7f\x00\x00\x00\x00\x10\x00\x00\x00"),
 		"refused with 404":              http.NotFound,
 		"is too long":                   func(w http.ResponseWriter, _ *http.Request) { w.Header().Set("X", strings.Repeat("x", 1<<20)) },

@@ -122,7 +122,7 @@ func (s *stream) start(socket *gws.Conn) {
 	socket.Session().Store(streamKey, s)
 	go func() {
 		defer func() {
-			if r := recover(); r != nil { // the library panics on a frame whose length has its top bit set
+			if r := recover(); r != nil { // in a 32-bit process the library panics on a length that is negative as an int
 				s.why = fmt.Errorf("malformed WebSocket frame: %v", r)
 			}
 			s.received.Close()

@@ -207,8 +207,8 @@ func (s *webSocket) serve(r *http.Request, rest *bufio.Reader) error {
 	return nil
 }
 
-// read reads frames until the connection ends. The library panics on a frame whose length is
-// negative as an int; that must end the connection, not the node. A panic while a message is
+// read reads frames until the connection ends. In a 32-bit process the library panics on a frame
+// whose length is negative as an int; that must end the connection, not the node. A panic while a message is
 // handled is a fault of the node, and is not caught.
 func (s *webSocket) read(socket *gws.Conn) {
 	defer func() {
