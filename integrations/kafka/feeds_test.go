@@ -134,7 +134,7 @@ func (s scene) fails(reason, space, name string, args ...string) {
 // consume returns the changes in a topic.
 func (s scene) consume(topic string) (list []change) {
 	s.Helper()
-	out := s.kafka.read(topic, "--property", "print.headers=true")
+	out := s.kafka.read(topic, "--formatter-property", "print.headers=true")
 	for line := range strings.Lines(string(out)) {
 		parts := strings.SplitN(line, "\t", 3)
 		c := s.parse([]byte(parts[len(parts)-1]))

@@ -134,7 +134,7 @@ func (b *broker) read(topic string, options ...string) []byte {
 		total += end
 	}
 	return b.tool("org.apache.kafka.tools.consumer.ConsoleConsumer", append([]string{"--topic", topic, "--from-beginning",
-		"--max-messages", fmt.Sprint(total), "--timeout-ms", "60000", "--property", "print.key=true"}, options...)...)
+		"--max-messages", fmt.Sprint(total), "--timeout-ms", "60000", "--formatter-property", "print.key=true"}, options...)...)
 }
 
 // records returns the messages of conversations in a topic.
