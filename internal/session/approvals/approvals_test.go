@@ -51,16 +51,16 @@ func describe(list []approvals.Approval) string {
 	var lines []string
 	for _, a := range list {
 		var line strings.Builder
-		fmt.Fprintf(&line, "%s/%s%s %s", a.Message, a.Call, a.Arguments, a.Status)
+		fmt.Fprintf(&line, "%s/%s%s %s", a.Message, a.Call, string(a.Arguments), a.Status)
 		for _, d := range a.Decisions {
-			fmt.Fprintf(&line, " %s%s@%s", d.Verdict, d.Arguments, d.Node)
+			fmt.Fprintf(&line, " %s%s@%s", d.Verdict, string(d.Arguments), d.Node)
 			if d == a.Decision {
 				line.WriteString("!")
 			}
 		}
 		for _, o := range append([]*approvals.Outcome{a.Outcome}, a.OtherOutcomes...) {
 			if o != nil {
-				fmt.Fprintf(&line, " %s%s", o.State, o.Arguments)
+				fmt.Fprintf(&line, " %s%s", o.State, string(o.Arguments))
 			}
 		}
 		lines = append(lines, line.String())

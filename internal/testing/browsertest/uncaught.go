@@ -40,7 +40,7 @@ func (u *uncaught) report(t testing.TB) {
 	for _, details := range u.thrown {
 		what := details.Text
 		if details.Exception != nil {
-			what += fmt.Sprintf(" %s%s", details.Exception.Description, details.Exception.Value)
+			what += fmt.Sprintf(" %s%s", details.Exception.Description, string(details.Exception.Value))
 		}
 		t.Errorf("the page %s:%d: %s", details.URL, details.LineNumber+1, what)
 	}
