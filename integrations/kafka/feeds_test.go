@@ -228,7 +228,7 @@ func sizes(s scene) {
 	address := "kafka://" + s.kafka.address + "/small"
 	s.fails("MESSAGE_TOO_LARGE", "sizes", "lake", address)
 	s.compare("the small topic", s.consume("small"), before)
-	s.kafka.tool("kafka.admin.ConfigCommand", "--alter", "--topic", "small", "--add-config", "max.message.bytes=100000")
+	s.kafka.tool("org.apache.kafka.tools.ConfigCommand", "--alter", "--topic", "small", "--add-config", "max.message.bytes=100000")
 	s.finish("sizes", "lake", address)
 	s.compare("the topic with a higher limit", s.consume("small"), s.changes("sizes", ""))
 }
