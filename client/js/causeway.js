@@ -915,6 +915,10 @@ async function* socket(node, what, stop, way) {
   }];
   const end = () => {
     ended = true;
+    clearInterval(timer);
+    stop.removeEventListener("abort", end);
+    ws.onopen = ws.onclose = ws.onerror = null;
+    ws.close();
     wake();
   };
   const timer = setInterval(() => {
@@ -951,10 +955,7 @@ async function* socket(node, what, stop, way) {
       });
     }
   } finally {
-    clearInterval(timer);
-    stop.removeEventListener("abort", end);
-    ws.onopen = ws.onclose = ws.onerror = ws.onmessage = null;
-    ws.close();
+    end();
   }
 }
 async function* eventStream(node, { space, session, since, signals }, stop, token) {
@@ -964,6 +965,7 @@ async function* eventStream(node, { space, session, since, signals }, stop, toke
     clearTimeout(timer);
     timer = setTimeout(() => silent.end(), SILENCE);
   };
+  onAbort(silent.signal, () => clearTimeout(timer));
   const path = followedPath(space, session);
   const query = { wait: "5m", ...session && { signals } };
   const ask = (options, more) => fetch(

@@ -3,7 +3,7 @@
 import { refusal } from "./errors.js";
 import { bearer, retryAfter } from "./http.js";
 import { followedPath } from "./paths.js";
-import { Scope } from "./time.js";
+import { Scope, onAbort } from "./time.js";
 
 const BEAT = 7_000; // ms between signs of life of a WebSocket
 const SILENCE = 45_000; // ms without a sign of life of an event stream; the node gives one every 20 s
@@ -20,7 +20,14 @@ export async function* listen(node, what, stop, token) {
 async function* socket(node, what, stop, way) {
   const ws = new WebSocket(node.replace(/^http/, "ws") + "/v1/stream", way.token ? ["causeway", "causeway.token." + way.token] : []);
   let [messages, ended, asked, wake] = [[], false, false, () => {}];
-  const end = () => { ended = true; wake(); };
+  const end = () => { // frees all at once, because the reader may never ask for another event
+    ended = true;
+    clearInterval(timer);
+    stop.removeEventListener("abort", end);
+    ws.onopen = ws.onclose = ws.onerror = null;
+    ws.close();
+    wake();
+  };
   const timer = setInterval(() => {
     if (asked) end(); // it has said nothing since
     else if (ws.readyState === WebSocket.OPEN) ws.send('{"type":"ping"}');
@@ -53,10 +60,7 @@ async function* socket(node, what, stop, way) {
       if (!messages.length && !ended) await new Promise((resolve) => { wake = () => resolve(undefined); });
     }
   } finally {
-    clearInterval(timer);
-    stop.removeEventListener("abort", end);
-    ws.onopen = ws.onclose = ws.onerror = ws.onmessage = null;
-    ws.close();
+    end();
   }
 }
 
@@ -65,6 +69,7 @@ async function* eventStream(node, { space, session, since, signals }, stop, toke
   const silent = new Scope([stop]);
   let timer;
   const heard = () => { clearTimeout(timer); timer = setTimeout(() => silent.end(), SILENCE); };
+  onAbort(silent.signal, () => clearTimeout(timer));
   const path = followedPath(space, session);
   const query = { wait: "5m", ...(session && { signals }) };
   const ask = (options, more) => fetch(`${node}${path}/events?${new URLSearchParams({ ...query, ...more })}`,

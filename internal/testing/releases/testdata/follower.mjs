@@ -37,4 +37,5 @@ while ((await (await fetch(`${there}/v1/spaces/default/sessions/${id}/changes`))
   await setTimeout(20); // until the other node has the clearing
 }
 assert.deepEqual(await say(there, "m1", "next customer"), ["next customer"]);
+await events.return(); // the client of 0.7.0 keeps the WebSocket of a follower that nobody reads
 client.close();

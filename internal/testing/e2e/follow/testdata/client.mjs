@@ -210,6 +210,12 @@ const tests = {
     for (const node of all) node.close().closeAllConnections();
   },
 
+  async "close ends a follower that nobody reads"() { // the timer at the end of this file finds what stays open
+    const client = new Client({ nodes });
+    assert.equal((await client.follow().next()).done, false);
+    client.close();
+  },
+
   async "a queue has an end"() {
     const client = new Client({ nodes, most: 1 });
     client.session(id("full"), { open: {} }).append({ role: "user", content: "fits" });
