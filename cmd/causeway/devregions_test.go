@@ -7,7 +7,9 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/internal/testing/browsertest"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 	"github.com/causeway-sync/causeway/internal/testing/need"
@@ -101,7 +103,9 @@ func TestRegionsInPages(t *testing.T) {
 
 	ann.presses("eu is away")
 	ann.presses("eu-us is cut off")
-	o.sees("linked", "Edges: all 2 are well", "in region us")
+	o.sees("linked", "in region us")
+	time.Sleep(region.ReturnAfter) // the edge waits so long before it returns to its usual region
+	o.sees("Edges: all 2 are well")
 	o.seesNo("Region us is away.")
 	o.looksRight("healed")
 }
