@@ -91,9 +91,7 @@ func (rd *Source) Saws() (list []StoredSaw, _ error) {
 			return nil, fmt.Errorf("read what clients of session %s had seen: %w", rd.Session, err)
 		}
 		p := Unpacker{Rest: e.Value}
-		s := StoredSaw{Op: p.Dot(),
-			Hearsay: conflict.Hearsay{Of: p.Dot(), Before: p.stamp(), Version: p.Vector()},
-			From:    p.Uint()}
+		s := StoredSaw{Op: p.Dot(), Of: p.Dot(), Before: p.stamp(), Version: p.Vector(), From: p.Uint()}
 		if err := p.End(e.Key); err != nil {
 			return nil, err
 		}
