@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"maps"
 	"net/http"
 	"os"
 	"os/exec"
@@ -36,7 +37,7 @@ const (
 // row is a program of clients.py or clients.mjs, with what is expected of it.
 type row struct {
 	title, library, file, program string
-	sessions                      int    // that hold text of one chat
+	sessions                      int    // that hold text of one chat, with working copies
 	compacts, hosted              bool   // hosted: it uses a tool that a vendor hosts
 	copies                        bool   // each instance also writes its turns to a conversation of its own
 	instructions, result          string // as the model gets them, if the framework changes them
@@ -229,14 +230,31 @@ func (c *chat) checkHistory(t *testing.T, request, answer string) {
 	}
 }
 
-// found returns the number of the chat's messages in each session of a node.
+// found returns the number of the chat's messages in each session of a node, except for working copies.
 func (c *chat) found(t *testing.T, node string, roles ...string) map[string]int {
+	return search(t, node, map[string]any{"query": c.name, "roles": roles, "limit": 100})
+}
+
+// questionsInCopies returns the number of the chat's questions in each working copy of a session.
+func (c *chat) questionsInCopies(t *testing.T, node, session string) map[string]int {
+	var list struct{ Sessions []struct{ ID string } }
+	e2etest.Call(t, "GET", node+"/v1/spaces/default/sessions?label=chain.copy_of="+session, nil, 200, &list)
+	counts := map[string]int{}
+	for _, chain := range list.Sessions {
+		query := map[string]any{"query": c.name, "roles": []string{"user"}, "limit": 100, "session": chain.ID}
+		counts[chain.ID] = search(t, node, query)[chain.ID]
+	}
+	return counts
+}
+
+// search returns the number of hits in each session.
+func search(t *testing.T, node string, query map[string]any) map[string]int {
 	var page struct {
 		Hits     []struct{ Session string }
 		Complete bool
 	}
 	e2etest.Await(t, "a complete search", func() bool {
-		e2etest.Call(t, "POST", node+"/v1/spaces/default/search", map[string]any{"query": c.name, "roles": roles, "limit": 100}, 200, &page)
+		e2etest.Call(t, "POST", node+"/v1/spaces/default/search", query, 200, &page)
 		return page.Complete
 	})
 	counts := map[string]int{}
@@ -252,10 +270,20 @@ func (c *chat) checkStored(t *testing.T, node string) {
 	if c.compacts && c.user == "" { // each compaction begins a chain, which repeats no question
 		sessions, questions = questions/turnsOfAPhase, turnsOfAPhase
 	}
-	if all := c.found(t, node); len(all) != sessions {
-		t.Errorf("the chat is in %d sessions, want %d", len(all), sessions)
+	wantCopies := 0
+	if c.copies && c.user == "" { // the question links a new chain to the conversation, unless the chain has labels
+		wantCopies = 1
 	}
-	for session, n := range c.found(t, node, "user") {
+	listed, copies := c.found(t, node), map[string]int{}
+	for session := range listed {
+		maps.Copy(copies, c.questionsInCopies(t, node, session))
+	}
+	if len(listed) != sessions-wantCopies || len(copies) != wantCopies {
+		t.Errorf("the chat is in %d sessions and %d working copies, want %d and %d", len(listed), len(copies), sessions-wantCopies, wantCopies)
+	}
+	asked := c.found(t, node, "user")
+	maps.Copy(asked, copies)
+	for session, n := range asked {
 		if n != questions {
 			t.Errorf("%s has %d questions, want %d", session, n, questions)
 		}
