@@ -10,7 +10,7 @@ from typing import Any
 from langchain_core.messages import BaseMessage
 
 from .archive import Entry, Place, before
-from .values import Values, as_message
+from .values import Values, as_message, is_snapshot
 
 CONTROL = ("__", "branch:", "join:", "start:")  # begin the channels by which LangGraph decides what runs next
 ABSENT: Any = object()
@@ -85,7 +85,7 @@ class Merge:
             if channel.startswith(CONTROL) or (talks and self.values.is_conversation(encoded)):
                 continue
             value = self.values.decode(encoded)
-            if type(value).__name__ == "_DeltaSnapshot":
+            if is_snapshot(value):
                 self.deltas.add(channel)
             elif not (talks and entry.get("legacy") and type(value) is list and all(map(as_message, value))):
                 found[channel] = value
@@ -105,7 +105,14 @@ class Merge:
             self._removed[counts and (asides_stay or not added)].update(removed)
 
     def _check_deltas(self, ours: AbstractSet[Place], theirs: AbstractSet[Place]) -> None:
-        """The writes of both branches are applied in turn. That loses some if one replaces all, or a task ran twice."""
+        """The writes of both branches are applied in turn. That loses some if one replaces all, or a task ran twice.
+
+        An update of the earlier branch is lost too, except for its new messages: `update_state` stores a snapshot and
+        no writes.
+        """
+        earlier = (self.archive.checkpoints[place] for place in ours)
+        updates = [one for one in earlier if self.values.decode(one["metadata"]).get("source") == "update"]
+        self.conflicts.update(self.deltas.intersection(channel for one in updates for channel in one["values"]))
         for channel in self.deltas:
             first, second = self._updates(channel, ours), self._updates(channel, theirs)
             if (first and any(_overwrites(one) for some in second.values() for one in some)) or first.keys() & second:

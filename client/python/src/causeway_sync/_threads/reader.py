@@ -16,7 +16,7 @@ from .messages import from_stored
 from .publishing import START
 from .run import SEEN
 from .thread import Thread, Visit
-from .values import Values
+from .values import Values, is_snapshot
 
 BEGINNING = "00000000-0000-6000-8000-"  # of the id of a state that has messages and no checkpoint yet
 # Begins a key of channel_versions that says what the reader has merged into a state. LangGraph hands the key on to the
@@ -193,7 +193,7 @@ class Reader:
         if channel not in values and channel not in merge.deltas and not isinstance(items, list):
             values[channel] = self.values.decode(items)
         replayed = channel in merge.deltas or (channel not in head["values"] and channel in head["versions"])
-        if replayed or type(values.get(channel)).__name__ == "_DeltaSnapshot":
+        if replayed or is_snapshot(values.get(channel)):
             return self._weave_delta(channel, heads, values, note, fresh)
         if channel not in values:
             state = [(name or self.values.name(one), one) for name, one in self.values.named(items)]

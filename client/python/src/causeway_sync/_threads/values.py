@@ -9,6 +9,7 @@ An encoded value is a list of items, or an object that one of these keys marks:
     aside    beside `bytes` or `json`: the id of a message that is kept out of the session
     dict     a dictionary that has messages in it
     send     a Send, with its `arg` apart
+    snapshot the snapshot of a DeltaChannel, with its `items` apart
     ref      an entry with a long `value`, or with a list: a part of the list `base`, then the items `add`
 """
 
@@ -48,10 +49,19 @@ def is_send(value: Any) -> bool:
     return type(value).__name__ == "Send" and hasattr(value, "arg")  # the package langgraph is not a dependency
 
 
+def is_snapshot(value: Any) -> bool:
+    return type(value).__name__ == "_DeltaSnapshot"
+
+
+def list_in_snapshot(value: Any) -> list[Any]:
+    """Returns an empty list for any other value."""
+    return value.value if is_snapshot(value) and type(value.value) is list else []
+
+
 def _has_messages(value: Any, depth: int = 0) -> bool:
     if as_message(value):
         return True
-    inner = value.values() if type(value) is dict else value if type(value) is list else ()
+    inner = value.values() if type(value) is dict else value if type(value) is list else list_in_snapshot(value)
     return depth < DEEPEST and any(_has_messages(one, depth + 1) for one in ([value.arg] if is_send(value) else inner))
 
 
@@ -80,6 +90,8 @@ class Values:
             empty = copy(value)
             empty.arg = None
             return {"send": self.dump(empty), "arg": self.encode(value.arg)}
+        if is_snapshot(value):
+            return {"snapshot": self.dump(value._replace(value=None)), "items": self.encode(value.value)}
         if all(type(key) is str for key in value):
             return {"dict": {key: self.encode(one) for key, one in value.items()}}
         return self.dump(value)
@@ -164,6 +176,8 @@ class Values:
             return self.conversation.span(*encoded["span"])
         if "dict" in encoded:
             return self.names(list(encoded["dict"].values()))
+        if "snapshot" in encoded:
+            return self.names(encoded["items"])
         return [encoded["message"]] if "message" in encoded else []
 
     def is_conversation(self, encoded: Any) -> bool:
@@ -207,5 +221,7 @@ class Values:
             send = self.decode(encoded["send"])
             send.arg = self.decode(encoded["arg"], checkpoint)
             return send
+        if "snapshot" in encoded:
+            return self.decode(encoded["snapshot"])._replace(value=self.decode(encoded["items"], checkpoint))
         typed = (encoded["type"], encoded["bytes"].encode("latin-1")) if "bytes" in encoded else legacy.unpack(encoded)
         return self.serde.loads_typed(typed)

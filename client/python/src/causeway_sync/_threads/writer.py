@@ -2,7 +2,7 @@
 
 import json
 import secrets
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
@@ -13,6 +13,7 @@ from .._errors import CausewayError, Stopped
 from .._questions import by_saver
 from .archive import INTERRUPT, Entry, Place, place_of
 from .calls import is_stand_in, open_caller, with_stand_ins
+from .deltas import history
 from .edits import LOST, REDACTED, UNREAD, revision_of
 from .items import as_chat, is_call
 from .merge import CONTROL, Rules
@@ -21,7 +22,7 @@ from .publishing import START, at_rest, is_answer, upcoming
 from .reader import BEGINNING, NOTE, READ
 from .run import Run
 from .thread import Draft, Thread, Visit
-from .values import Values, as_message
+from .values import Values, as_message, is_snapshot, list_in_snapshot
 
 NO_TOOL = "further result"  # the name of a result that is to close no call
 
@@ -83,9 +84,10 @@ class Writer:
             entry["root"] = root
         if self.channel and not ns:
             seen = [*note.get("seen", ()), *(fork[1] if fork else ())]
-            self._conversation(entry, checkpoint["channel_values"], parent, seen)
-            if "woven" in read and self.channel not in entry["values"]:
-                entry["woven"] = values.shorten(read["woven"])
+            added = self._conversation(entry, checkpoint["channel_values"], parent, seen)
+            woven = [*read.get("woven", ()), *map(values.encode, added)]  # a merge replays these, and no snapshots
+            if woven and self.channel not in entry["values"]:
+                entry["woven"] = values.shorten(woven)
         for channel, value in checkpoint["channel_values"].items():
             former = parent.get("values", {}).get(channel)
             if type(value).__name__.startswith("_Transcript"):
@@ -147,9 +149,13 @@ class Writer:
         settled = {"input": [INTERRUPT], "update": changed}.get(metadata.get("source", ""), ())
         return {name: sides for name, sides in listed.items() if name not in settled and name != self.run.resolved}
 
-    def _conversation(self, entry: Entry, given: Mapping[Any, Any], parent: Entry, seen: list[Any]) -> None:
-        """Stores the messages of the state, and notes which of the session's messages the state has dropped."""
-        values, messages = self.values, given.get(self.channel)
+    def _conversation(self, entry: Entry, given: Mapping[Any, Any], parent: Entry, seen: list[Any]) -> list[Any]:
+        """Stores the messages of the state, and notes which of the session's messages the state has dropped.
+
+        Returns the messages that only the snapshot of a DeltaChannel has. LangGraph stores no writes beside the
+        snapshot of `update_state`, of a run with the durability "exit", or of a `Command` in time travel.
+        """
+        values, messages, added = self.values, given.get(self.channel), []
         former, own = parent.get("values", {}).get(self.channel, []), self.thread.archive.own(parent)
         if type(messages) is list:
             closed = {*parent.get("closed", ()), *with_stand_ins(messages)}
@@ -171,12 +177,29 @@ class Writer:
                 entry["closed"] = sorted(closed)
         else:
             self.left = set(values.names([parent.get("left", []), *seen]))
-            if parent and self.channel in entry["versions"] and START not in given:
-                self._release(parent, given)
+            latest = self._latest_writes(parent)
+            if is_snapshot(messages):
+                added = self._added_in(list_in_snapshot(messages), entry)
+                self._publish(added, upcoming(given), holds=True)
+                self.left.update(filter(None, map(values.name, added)))
+                # An ended run has published its answer, perhaps under another id.
+                latest = reversed(added if self._has_ended(parent) else list_in_snapshot(messages))
+            if self.channel in entry["versions"] and at_rest(given):
+                self._release(latest)
         if type(given.get(START)) is dict:
             self._publish(given[START].get(self.channel), [], holds=False)
         if self.left:
             entry["left"] = values.shorten(values.encode_names(self.left), parent.get("left"))
+        return added
+
+    def _added_in(self, snapshot: Sequence[Any], entry: Entry) -> list[Any]:
+        """The messages of a snapshot that neither the session nor the DeltaChannel had before."""
+        past = history(self.values, entry, self.channel or "", self.channel)
+        seed = past.get("seed")
+        former = _flattened([list_in_snapshot(seed) or seed, *(value for _, _, value in past["writes"])])
+        known = {message.id for message in map(as_message, former) if message}
+        new = (one for one in snapshot if not self.values.name(one))
+        return [one for one in new if (message := as_message(one)) and message.id not in known]
 
     def _store(
         self, messages: Sequence[Any], names: Sequence[str | None], was_aside: set[str], nodes: list[str], id: str
@@ -217,30 +240,41 @@ class Writer:
             return None
         return message.model_copy(update={"id": turn}) if is_answer(message) else None
 
-    def _release(self, parent: Entry, given: Mapping[str, Any]) -> None:
+    def _release(self, latest: Iterable[Any]) -> None:
         """Publishes the answer that was held back in a DeltaChannel, whose checkpoints have no list of messages."""
-        archive, removed = self.thread.archive, set()
+        removed = set()
+        for value in latest:
+            if getattr(value, "type", None) == "remove":
+                removed.add(value.id)
+            elif (message := as_message(value)) and message.id not in removed:
+                answer = self._as_answer(message) or message
+                if answer.id and not self.values.name(answer) and self._shows(answer, [], holds=True):
+                    self._append(answer, name_of(answer.id))
+                    self.left.add(name_of(answer.id))  # the state has its own copy
+                return
+
+    def _latest_writes(self, parent: Entry) -> Iterator[Any]:
+        """What the conversation got since the last input, the latest first. A snapshot has all before it."""
+        archive, decode = self.thread.archive, self.values.decode
         entry: Entry | None = parent
-        while entry and START not in entry["values"] and at_rest(given):
+        while entry and START not in entry["values"]:
             writes = [value for _, channel, value in archive.writes(place_of(entry)) if channel == self.channel]
-            updates = (self.values.decode(value) for value in writes)
-            for value in reversed([one for some in updates for one in (some if type(some) is list else [some])]):
-                if getattr(value, "type", None) == "remove":
-                    removed.add(value.id)
-                elif (message := as_message(value)) and message.id not in removed:
-                    answer = self._as_answer(message) or message
-                    if answer.id and not self.values.name(answer) and self._shows(answer, [], holds=True):
-                        self._append(answer, name_of(answer.id))
-                        self.left.add(name_of(answer.id))  # the state has its own copy
-                    return
+            yield from reversed(_flattened(map(decode, writes)))
+            stored = decode(entry["values"].get(self.channel, []))
+            if is_snapshot(stored):
+                yield from reversed(list_in_snapshot(stored))
+                return
             entry = archive.checkpoints.get(("", entry["parent"]))
 
     def _cut_short(self, messages: Sequence[Any], given: Mapping[str, Any], parent: Entry) -> list[str]:
         """The message whose calls new input leaves without a result."""
         if START not in given or not parent or not (caller := open_caller(messages)):
             return []
-        control = {key: self.values.decode(one) for key, one in parent["values"].items() if key.startswith(CONTROL)}
-        return [] if at_rest(control) else [caller]
+        return [] if self._has_ended(parent) else [caller]
+
+    def _has_ended(self, entry: Entry) -> bool:
+        stored = entry.get("values", {})
+        return at_rest({key: self.values.decode(one) for key, one in stored.items() if key.startswith(CONTROL)})
 
     def _names(self, messages: Sequence[Any], known: Sequence[str]) -> list[str | None]:
         """The ids of a list's messages in the session. Reducers other than add_messages leave messages without one."""
@@ -272,7 +306,9 @@ class Writer:
         """Has new messages follow those of a stored checkpoint and its finished tasks."""
         self._adopt_turn(checkpoint)
         stored = checkpoint["values"]
-        self.state = self.values.names([stored.get(self.channel, []), stored.get(START, [])])
+        value = self.values.resolve(stored.get(self.channel, []))
+        messages = value if isinstance(value, list) else []  # a snapshot may lack the last answer
+        self.state = self.values.names([messages, stored.get(START, [])])
         self.state += self._written((checkpoint["ns"], checkpoint["id"]))
         self.left = set(self.values.names(checkpoint.get("left", [])))
         self.aside = set(self.values.asides(stored.get(self.channel, [])))
@@ -345,6 +381,10 @@ class Writer:
         if new["content"] != line.at().get("content") or equal(from_stored(as_chat(edited, line.calls)), message):
             draft.edited[name] = line.stored
             line.revise(edited)
+
+
+def _flattened(updates: Iterable[Any]) -> list[Any]:
+    return [one for some in updates for one in (some if type(some) is list else [some])]
 
 
 def _note(checkpoint: Checkpoint, prefix: str) -> dict[str, Any]:
