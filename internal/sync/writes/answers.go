@@ -63,6 +63,7 @@ func deltaOf(r session.Reader, space, id string, answer []byte) ([]byte, error) 
 		return nil, err
 	}
 	delta := append(append(binary.BigEndian.AppendUint32(nil, crc32.ChecksumIEEE(base)), baseKey...), deltaMark...)
+	//lint:ignore SA1019 Stores hold deltas in this format.
 	return append(delta, s2.MakeDict(base, nil).Encode(nil, answer)...), nil
 }
 
