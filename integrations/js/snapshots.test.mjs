@@ -1,14 +1,15 @@
-// updateState stores a DeltaChannel as a snapshot, and shows the checkpointer no writes.
+// LangGraph may store a DeltaChannel as a snapshot, and show the checkpointer no writes.
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { test } from "node:test";
 import { AIMessage, HumanMessage, RemoveMessage } from "@langchain/core/messages";
-import { Annotation, DeltaChannel, START, StateGraph, messagesDeltaReducer } from "@langchain/langgraph";
-import { CausewaySaver } from "@causeway-sync/client/langgraph";
+import { Annotation, Command, DeltaChannel, START, StateGraph, messagesDeltaReducer } from "@langchain/langgraph";
+import { CausewaySaver, graphHandler } from "@causeway-sync/client/langgraph";
+import { serve } from "@causeway-sync/client/serve";
 import { clientOf, edges, link, until } from "./cluster.mjs";
 
 const clients = edges.map((node) => clientOf(node));
-const builder = () => new StateGraph(Annotation.Root({ messages: new DeltaChannel(messagesDeltaReducer) }))
+const builder = (options) => new StateGraph(Annotation.Root({ messages: new DeltaChannel(messagesDeltaReducer, options) }))
   .addNode("model", ({ messages }) => ({ messages: [new AIMessage(`re ${messages.at(-1).text}`)] })).addEdge(START, "model");
 
 /** A thread at a site. Each call has a new worker. */
@@ -16,7 +17,7 @@ function threadAt(site, id, options = {}) {
   const config = { configurable: { thread_id: id } }, session = clients[site].session(id);
   const graph = () => builder().compile({ checkpointer: new CausewaySaver(clients[site], { prefix: "", ...options }) });
   return {
-    session,
+    session, config, graph,
     say: (content) => graph().invoke({ messages: [new HumanMessage({ id: content, content })] }, config),
     update: (content) => graph().updateState(config, { messages: [new AIMessage({ id: content, content })] }, "model"),
     texts: async () => (await graph().getState(config)).values.messages.map(({ text }) => text),
@@ -54,6 +55,41 @@ for (const node of ["model", "check.after_model"]) {
     assert.deepEqual(await threadAt(0, id).shown(), ["a", "no comment"]);
   });
 }
+
+for (const snapshotFrequency of [1, 1000]) {
+  test(`an update does not repeat the answer of serve, with a snapshot frequency of ${snapshotFrequency}`, async (t) => {
+    const id = randomUUID(), thread = threadAt(0, id), stop = new AbortController();
+    const graph = builder({ snapshotFrequency }).compile({ checkpointer: new CausewaySaver(clients[0], { prefix: "" }) });
+    await clients[0].session(id, { open: { labels: { test: id } } }).append({ role: "user", content: "a" });
+    t.after(() => stop.abort());
+    const serving = serve(clients[0], graphHandler(graph), { label: `test=${id}`, signal: stop.signal });
+    await until(async () => (await thread.shown()).includes("re a"));
+    stop.abort();
+    await serving;
+    await thread.graph().updateState(thread.config, { messages: [] }, "model");
+    assert.deepEqual([await thread.texts(), await thread.shown()], [["a", "re a"], ["a", "re a"]]);
+  });
+}
+
+for (const durability of ["async", "exit"]) {
+  for (const snapshotFrequency of [1, 3]) {
+    test(`the messages of ${durability} runs with a snapshot frequency of ${snapshotFrequency} are in the session once`, async () => {
+      const thread = threadAt(0, randomUUID()), all = ["a", "re a", "b", "re b"];
+      const graph = builder({ snapshotFrequency }).compile({ checkpointer: new CausewaySaver(clients[0], { prefix: "" }) });
+      for (const text of ["a", "b"]) await graph.invoke({ messages: [new HumanMessage(text)] }, { ...thread.config, durability });
+      assert.deepEqual([await thread.texts(), await thread.shown()], [all, all]);
+    });
+  }
+}
+
+test("the message of a Command in time travel is in the session", async () => {
+  const thread = threadAt(0, randomUUID());
+  await thread.say("a");
+  const earlier = await thread.graph().getState(thread.config);
+  await thread.say("b");
+  await thread.graph().invoke(new Command({ update: { messages: [new HumanMessage("c")] }, goto: "model" }), earlier.config);
+  assert.deepEqual([await thread.texts(), await thread.shown()], [["a", "re a", "c", "re c"], ["a", "re a", "b", "re b", "c", "re c"]]);
+});
 
 test("edits and redactions reach a snapshot", async () => {
   const id = randomUUID(), thread = threadAt(0, id), path = `/v1/spaces/default/sessions/${id}/messages`;

@@ -72,9 +72,8 @@ export class Writer {
     };
     const stored = (channel) => given[channel] !== undefined && (parentId || channel in changed || metadata.source === "fork");
     if (this.channel && !ns) {
-      const snapshot = listInSnapshot(given[this.channel]), updated = metadata.source === "update" ? snapshot : undefined;
-      const added = updated ? await this.#addedIn(updated, entry) : [];
-      await this.#conversation(entry, given, parent, [...note.seen ?? [], ...fork?.seen ?? []], updated, added);
+      const snapshot = listInSnapshot(given[this.channel]), added = snapshot ? await this.#addedIn(snapshot, entry) : [];
+      await this.#conversation(entry, given, parent, [...note.seen ?? [], ...fork?.seen ?? []], added);
       // As a plain object, the snapshot refers to the session's messages, so edits and redactions reach it.
       if (snapshot) entry.values[this.channel] = values.shorten(await values.encode({ ...new DeltaSnapshot(snapshot) }));
       if (!stored(this.channel)) delete entry.values[this.channel];
@@ -164,10 +163,9 @@ export class Writer {
    * @param {Record<string, any>} given
    * @param {Entry | undefined} parent
    * @param {any[]} seen
-   * @param {any[] | undefined} updated the snapshot of a DeltaChannel that updateState has made
-   * @param {Message[]} added the new messages in that snapshot
+   * @param {Message[]} added the messages that only the snapshot of a DeltaChannel has
    */
-  async #conversation(entry, given, parent, seen, updated, added) {
+  async #conversation(entry, given, parent, seen, added) {
     const { values, channel } = this, { lines } = this.thread.conversation, former = parent?.values[channel];
     const own = this.thread.archive.own(parent), known = [own?.left, seen.filter(({ span }) => lines.has(span[1]))], isList = Array.isArray(given[channel]);
     // New input discards the writes of an unfinished step, but their messages were said.
@@ -187,14 +185,18 @@ export class Writer {
     } else if (channel in entry.versions) {
       this.#publish(added, upcoming(Object.keys(given)), true);
       for (const name of added.flatMap((one) => values.name(one) ?? [])) this.#left.add(name); // no write names them
-      if (atRest(given)) await this.#release(updated?.toReversed() ?? this.#latestWrites(parent));
+      const snapshot = listInSnapshot(given[channel]);
+      // An ended run has published its answer, perhaps under another id.
+      const candidates = snapshot && await this.#hasEnded(parent) ? added : snapshot;
+      if (atRest(given)) await this.#release(candidates?.toReversed() ?? this.#latestWrites(parent));
     }
     this.#publish(given[START]?.[channel], [], false);
     if (this.#left.size) entry.left = values.shorten(values.encodeNames(this.#left), parent?.left);
   }
 
   /**
-   * The messages of a snapshot that neither the session nor the DeltaChannel had before. updateState stores no writes for those.
+   * The messages of a snapshot that neither the session nor the DeltaChannel had before.
+   * LangGraph stores no writes beside the snapshot of updateState, of a run with the durability "exit", or of a Command in time travel.
    * @param {any[]} snapshot @param {Entry} entry
    */
   async #addedIn(snapshot, entry) {
@@ -262,15 +264,16 @@ export class Writer {
   }
 
   /**
-   * What was written to the conversation since the last input, the latest first. The snapshot of an update replaces all before it.
+   * What was written to the conversation since the last input, the latest first. A snapshot has all before it.
    * @param {Entry | undefined} parent
    */
   async* #latestWrites(parent) {
     const { values, channel } = this;
     for (let entry = parent; entry && !(START in entry.values); entry = this.thread.archive.checkpoints.get(place("", entry.parent))) {
       yield* (await Promise.all(this.#written(entry).map((one) => values.decode(one)))).flat().reverse();
-      if (!entry.values[channel] || (await values.decode(entry.metadata)).source !== "update") continue;
-      yield* listInSnapshot(await values.decode(entry.values[channel]))?.reverse() ?? [];
+      const snapshot = listInSnapshot(await values.decode(entry.values[channel] ?? []));
+      if (!snapshot) continue;
+      yield* snapshot.toReversed();
       return;
     }
   }
@@ -281,9 +284,13 @@ export class Writer {
    */
   async #cutShort(messages, given, parent) {
     const caller = START in given && parent && openCaller(messages);
-    if (!caller) return undefined;
-    const control = Object.fromEntries(Object.entries(parent.values).filter(([channel]) => CONTROL.test(channel)));
-    return atRest(await mapValues(control, (one) => this.values.decode(one))) ? undefined : caller;
+    return caller && !await this.#hasEnded(parent) ? caller : undefined;
+  }
+
+  /** @param {Entry | undefined} checkpoint */
+  async #hasEnded(checkpoint) {
+    const control = Object.fromEntries(Object.entries(checkpoint?.values ?? {}).filter(([channel]) => CONTROL.test(channel)));
+    return atRest(await mapValues(control, (one) => this.values.decode(one)));
   }
 
   /** @param {Entry} checkpoint */
