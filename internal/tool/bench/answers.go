@@ -111,10 +111,10 @@ func (s *stage) gateways(ctx context.Context, server string) ([]gateway, error) 
 	client := &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: crowdAnswers}, Timeout: answersLimit}
 	storing := system{name: storingEdge, server: edge, core: cores[0], synced: apiOf(edge).synced}
 	return []gateway{
-		{system: system{name: reverseProxy, server: proxy}, client: client, url: proxy.url},
-		{system: system{name: plainEdge, server: edge}, client: client, url: edge.url + endpointPath},
+		{name: reverseProxy, server: proxy, client: client, url: proxy.url},
+		{name: plainEdge, server: edge, client: client, url: edge.url + endpointPath},
 		{system: storing, client: client, url: edge.url + endpointPath, stores: true},
-		{system: system{name: liteLLM, server: peer}, client: client, url: peer.url, key: key},
+		{name: liteLLM, server: peer, client: client, url: peer.url, key: key},
 	}, nil
 }
 

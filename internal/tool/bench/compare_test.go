@@ -110,9 +110,9 @@ func TestTimeCountsFromWhenAStepWasDue(t *testing.T) {
 func TestReportComparesRates(t *testing.T) {
 	t.Parallel()
 	r := report{sections: []section{{readTitle, []result{
-		{name: plainEdge, writes: writes{rate: 2000}, beside: []string{localRedis, localPostgres}},
-		{name: localRedis, writes: writes{rate: 10000}},
-		{name: localPostgres, writes: writes{rate: 1000}},
+		{name: plainEdge, rate: 2000, beside: []string{localRedis, localPostgres}},
+		{name: localRedis, rate: 10000},
+		{name: localPostgres, rate: 1000},
 	}}}}
 	const want = "| system | per second | ÷ Redis | ÷ PostgreSQL |\n|---|--:|--:|--:|\n" +
 		"| edge | 2,000 | 0.20 | 2.00 |\n"
@@ -128,18 +128,18 @@ func TestHeadlineReadsANewReport(t *testing.T) {
 	t.Parallel()
 	r := report{sections: []section{
 		{speedTitle, []result{
-			{name: productionEdge, writes: writes{rate: 1001}, fastest: 1100, slowest: 900},
-			{name: localRedis, writes: writes{rate: 1002}},
-			{name: localPostgres, writes: writes{rate: 1003}},
-			{name: equalPostgres, writes: writes{rate: 1004}},
+			{name: productionEdge, rate: 1001, fastest: 1100, slowest: 900},
+			{name: localRedis, rate: 1002},
+			{name: localPostgres, rate: 1003},
+			{name: equalPostgres, rate: 1004},
 		}},
 		costs(costTitle, []*contender{
-			{system: system{name: productionEdge}, busy: tally{usage: usage{15, 5}}, indexed: tally{usage: usage{18, 7}}},
-			{system: system{name: equalPostgres}, busy: tally{usage: usage{9, 1}}},
+			{name: productionEdge, busy: tally{usage: usage{15, 5}}, indexed: tally{usage: usage{18, 7}}},
+			{name: equalPostgres, busy: tally{usage: usage{9, 1}}},
 		}, func(c *contender) []costRow { return []costRow{{"", c.busy, 0}, {withRecords, c.indexed, 0}} }),
 		{aloneTitle, []result{
-			{name: farName(localPostgres), writes: writes{p50: 104 * time.Millisecond}},
-			{name: productionEdge, writes: writes{p50: 105 * time.Millisecond}},
+			{name: farName(localPostgres), p50: 104 * time.Millisecond},
+			{name: productionEdge, p50: 105 * time.Millisecond},
 		}},
 	}}
 	for i, title := range []string{crowdTitle, shortChatTitle, longChatTitle} {

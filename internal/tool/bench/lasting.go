@@ -54,7 +54,7 @@ func (s *stage) contenders(ctx context.Context) (all []*contender) {
 		names = slices.Insert(names, 1, earlierEdge)
 	}
 	for _, name := range names {
-		c := &contender{system: system{name: name}, talks: variedTalks(s.size(manySessions))}
+		c := &contender{name: name, talks: variedTalks(s.size(manySessions))}
 		c.try("start", func() error {
 			started, err := s.systems(ctx, name)
 			if err == nil {

@@ -55,7 +55,7 @@ func TestASlowCycleCountsInFull(t *testing.T) {
 
 func TestAFailedContenderLeavesTheOtherRows(t *testing.T) {
 	t.Parallel()
-	all := []*contender{{system: system{name: productionEdge}}, {system: system{name: equalPostgres}}}
+	all := []*contender{{name: productionEdge}, {name: equalPostgres}}
 	all[1].try("start", func() error { return errors.New("no server") })
 	tryAll(all, "cycle", func(c *contender) error {
 		c.busy = tally{usage{5 * time.Second, 2 * time.Second}, 9e6, 30e6}.perTurn(tally{usage{3 * time.Second, time.Second}, 1e6, 5e6}, 1000)

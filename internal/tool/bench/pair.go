@@ -137,7 +137,7 @@ func (p *pair) signal(s syscall.Signal) error {
 
 // writeInTurns has all clients write n messages into each session, one a call.
 func writeInTurns(ctx context.Context, dial func(context.Context) (talker, error), talks []talk, n int) error {
-	t := trial{system: system{name: "fill", dial: dial}, clients: clients}
+	t := trial{name: "fill", dial: dial, clients: clients}
 	return t.connected(ctx, func(conns []talker) error {
 		return atOnce(len(conns), func(client int) error {
 			for range n {

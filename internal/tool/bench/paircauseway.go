@@ -52,7 +52,7 @@ func (s *stage) startCauseway(ctx context.Context, n int, flags ...string) (*pai
 		return nil, err
 	}
 	c := causewayPair{edge, core, s.dir}
-	return &pair{system: system{server: edge, core: core, dial: apiOf(edge).dial, edge: true}, replication: c, link: link}, c.replicate(ctx)
+	return &pair{server: edge, core: core, dial: apiOf(edge).dial, edge: true, replication: c, link: link}, c.replicate(ctx)
 }
 
 // foundCore starts a core of n nodes with certificates, and returns the first node when it is ready.

@@ -84,7 +84,7 @@ func (s *stage) startCouchPair(ctx context.Context) (*pair, error) {
 	}
 	link, err := s.linkTo(ctx, core.host())
 	c := couchPair{edge, core, link}
-	return &pair{system: system{server: edge, core: core, dial: c.dial}, replication: c, link: link}, err
+	return &pair{server: edge, core: core, dial: c.dial, replication: c, link: link}, err
 }
 
 // startCouch starts a server with an empty database that needs no login.

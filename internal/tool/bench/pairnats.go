@@ -77,7 +77,7 @@ func (s *stage) startNATSPair(ctx context.Context) (*pair, error) {
 	}
 	leaf, err := s.startStream(ctx, "leaf", fmt.Sprintf("remotes: [{url: %q}]", link.url()))
 	n := natsPair{leaf, hub, s.dir}
-	return &pair{system: system{server: leaf.process, core: hub.process, dial: n.dial}, replication: n, link: link}, err
+	return &pair{server: leaf.process, core: hub.process, dial: n.dial, replication: n, link: link}, err
 }
 
 // startStream starts a server with an empty stream.

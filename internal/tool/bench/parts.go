@@ -80,7 +80,7 @@ func alonePart(ctx context.Context, s *stage) error {
 	sec := section{title: aloneTitle}
 	for _, t := range trials {
 		r := t.result()
-		sec.results = append(sec.results, result{name: r.name, writes: writes{p50: r.p50, p99: r.p99}})
+		sec.results = append(sec.results, result{name: r.name, p50: r.p50, p99: r.p99})
 	}
 	s.show(sec)
 	return nil

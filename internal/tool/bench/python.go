@@ -64,7 +64,7 @@ func pythonPart(ctx context.Context, s *stage) error {
 			}
 			r := told.Rows[i]
 			sec.results = append(sec.results, result{name: store[1], client: ms(r.Client),
-				writes: writes{rate: r.Rate, p50: ms(r.P50), p99: ms(r.P99)}})
+				rate: r.Rate, p50: ms(r.P50), p99: ms(r.P99)})
 		}
 		sec.results[0].beside = []string{localRedis, "SQLite"}
 		sec.results[1].beside = sec.results[0].beside

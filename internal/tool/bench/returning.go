@@ -123,7 +123,7 @@ func (a *absentee) carryOut(ctx context.Context, tasks *sync.WaitGroup, input fu
 	}
 	for _, l := range out.Lookup {
 		chain, ok := a.feed.ChainAt(l.Seq)
-		answers = append(answers, protocol.ChainAt{Feed: l.Feed, Head: protocol.Head{Seq: l.Seq, Chain: chain}, OK: ok})
+		answers = append(answers, protocol.ChainAt{Feed: l.Feed, Seq: l.Seq, Chain: chain, OK: ok})
 	}
 	for _, q := range out.Ask {
 		tasks.Go(func() { input(a.ask(ctx, q)) })
