@@ -3,10 +3,13 @@
 package kinds
 
 import (
+	"log"
 	"strings"
 	"testing"
 
 	sumtype "github.com/alecthomas/go-check-sumtype"
+	"golang.org/x/tools/go/analysis"
+	"golang.org/x/tools/go/analysis/checker"
 	"golang.org/x/tools/go/packages"
 )
 
@@ -14,37 +17,46 @@ import (
 // default too: so a new kind of op or action is refused wherever it was not thought of.
 func TestSwitchesNameEveryKind(t *testing.T) {
 	t.Parallel()
-	for _, err := range check(t, "../../..", "./...") {
-		t.Error(err)
-	}
-	// The linter finds the marks only in the packages that it checks.
-	const internal = "github.com/causeway-sync/causeway/internal/"
-	for _, err := range check(t, "../../tool/bench", "./...", internal+"session", internal+"service") {
-		t.Error(err)
+	for _, module := range []string{repository, "../../tool/bench"} {
+		for _, finding := range check(t, module, "./...") {
+			t.Error(finding)
+		}
 	}
 }
 
 func TestForgottenKindIsFound(t *testing.T) {
 	t.Parallel()
 	found := check(t, ".", "./testdata/kinds")
-	if len(found) != 1 || !strings.HasSuffix(found[0].Error(), "missing cases for square") {
+	if len(found) != 1 || !strings.HasSuffix(found[0], "missing cases for square") {
 		t.Errorf("the linter reports %v, want the missing case for square", found)
 	}
 }
 
+func TestMain(m *testing.M) {
+	if err := sumtype.Analyzer.Flags.Set("default-signifies-exhaustive", "false"); err != nil {
+		log.Fatal(err)
+	}
+	m.Run()
+}
+
 // check returns the linter's findings for packages of the module in dir.
-func check(t *testing.T, dir string, patterns ...string) []error {
+func check(t *testing.T, dir, pattern string) (findings []string) {
 	t.Helper()
-	list, err := packages.Load(&packages.Config{Dir: dir, Mode: packages.NeedName | packages.NeedFiles |
-		packages.NeedCompiledGoFiles | packages.NeedImports | packages.NeedTypes | packages.NeedTypesSizes |
-		packages.NeedSyntax | packages.NeedTypesInfo}, patterns...)
+	list, err := packages.Load(&packages.Config{Dir: dir, Mode: packages.LoadAllSyntax}, pattern)
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, p := range list {
-		for _, err := range p.Errors {
-			t.Errorf("load %s: %v", p.PkgPath, err)
+	graph, err := checker.Analyze([]*analysis.Analyzer{sumtype.Analyzer}, list, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, action := range graph.Roots {
+		if action.Err != nil {
+			t.Errorf("check %s: %v %v", action.Package.PkgPath, action.Err, action.Package.Errors)
+		}
+		for _, found := range action.Diagnostics {
+			findings = append(findings, action.Package.Fset.Position(found.Pos).String()+": "+found.Message)
 		}
 	}
-	return sumtype.Run(list, sumtype.Config{})
+	return findings
 }
