@@ -16,7 +16,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/api/httpapi/parse"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/problem"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/route"
-	"github.com/causeway-sync/causeway/internal/auth/authn"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
 )
@@ -89,7 +88,7 @@ func (a *api) appendAndView(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	if err := a.encodeView(w, r, e, &view); err != nil {
-		err = cmp.Or(authn.TokenEnded(r.Context()), visitOf(r).judge(err))
+		err = cmp.Or(service.TokenEnded(r.Context()), visitOf(r).judge(err))
 		if err := e.EndObject(`"view_error":`, problem.Report(r, a.log, err)); err != nil {
 			return err
 		}
@@ -129,7 +128,7 @@ func (a *api) encodeView(w http.ResponseWriter, r *http.Request, e *exchange.Enc
 		return err
 	}
 	// The answer to a write is sent also after the end of its token, but must not show the session then.
-	if err := cmp.Or(authn.TokenEnded(r.Context()), exchange.AccountOf(w).ReserveAnswer(len(e.Bytes()))); err != nil {
+	if err := cmp.Or(service.TokenEnded(r.Context()), exchange.AccountOf(w).ReserveAnswer(len(e.Bytes()))); err != nil {
 		return err
 	}
 	access.DetailsOf(r.Context()).Viewed = true

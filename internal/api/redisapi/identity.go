@@ -6,7 +6,6 @@ import (
 	"errors"
 
 	"github.com/causeway-sync/causeway/internal/auth/audit"
-	"github.com/causeway-sync/causeway/internal/auth/authn"
 	"github.com/causeway-sync/causeway/internal/auth/token"
 	"github.com/causeway-sync/causeway/internal/refusal"
 	"github.com/causeway-sync/causeway/internal/service"
@@ -52,13 +51,13 @@ func (c *conn) become(text string, who *token.Claims) error {
 	c.present.Store(id)
 	c.server.admit(c)
 	if text != "" {
-		watch, stop := authn.WatchToken(c.life, func() error {
+		watch, stop := service.WatchToken(c.life, func() error {
 			now, err := c.check(text)
 			return cmp.Or(err, service.SamePins(who, now))
 		})
 		c.stopWatch = stop
 		context.AfterFunc(watch, func() {
-			if err := authn.TokenEnded(watch); err != nil && c.present.Load() == id {
+			if err := service.TokenEnded(watch); err != nil && c.present.Load() == id {
 				c.cut(err)
 			}
 		})

@@ -1,6 +1,6 @@
 // Package authn tells who a client is. It checks, makes and revokes tokens without asking another node, and keeps the
 // revocations and the last trusted time on the disk. It also reports the cluster's trust records to the node's
-// inventory. [WatchToken] ends a request or a connection when its token is revoked or expires.
+// inventory.
 //
 // Package token has the format of a token, and package provider checks those of identity providers. What a client may
 // do is decided by [service.Permit].

@@ -13,7 +13,6 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi/exchange"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/parse"
-	"github.com/causeway-sync/causeway/internal/auth/authn"
 	"github.com/causeway-sync/causeway/internal/auth/token"
 	"github.com/causeway-sync/causeway/internal/service"
 )
@@ -42,7 +41,7 @@ func (a *Authenticator) Watch(ctx context.Context, r *http.Request) (watched con
 		return ctx, func() {}, false
 	}
 	granted := new(atomic.Pointer[token.Claims])
-	watched, stop = authn.WatchToken(context.WithValue(ctx, grantedKey{}, granted), func() error {
+	watched, stop = service.WatchToken(context.WithValue(ctx, grantedKey{}, granted), func() error {
 		earlier := granted.Load()
 		now, err := a.Tokens.Check(text)
 		return cmp.Or(err, service.SamePins(earlier, now))
@@ -89,7 +88,7 @@ type tokenWriter struct {
 	released bool       // the handler has returned: the connection may serve another request
 }
 
-func (h *tokenWriter) ended() error { return authn.TokenEnded(h.r.Context()) }
+func (h *tokenWriter) ended() error { return service.TokenEnded(h.r.Context()) }
 
 // interrupt ends the reads and writes that wait for the client.
 func (h *tokenWriter) interrupt() {

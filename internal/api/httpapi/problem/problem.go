@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/auth/audit"
-	"github.com/causeway-sync/causeway/internal/auth/authn"
 	"github.com/causeway-sync/causeway/internal/format/rawjson"
 	"github.com/causeway-sync/causeway/internal/refusal"
 	"github.com/causeway-sync/causeway/internal/region"
@@ -216,7 +215,7 @@ func CutShort(ctx context.Context, err error) error {
 	if err == nil || ctx.Err() == nil {
 		return err
 	}
-	if why := authn.TokenEnded(ctx); why != nil {
+	if why := service.TokenEnded(ctx); why != nil {
 		return why
 	}
 	cancelled := errors.Is(err, context.Canceled)

@@ -13,8 +13,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/api/httpapi/parse"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/problem"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/push"
-	"github.com/causeway-sync/causeway/internal/auth/authn"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/protocol/live"
 	"github.com/causeway-sync/causeway/vclock"
@@ -95,7 +95,7 @@ func (e *Events) run() error {
 	defer heartbeat.Stop()
 	for {
 		batch, err := e.sub.Next()
-		if why := authn.TokenEnded(e.r.Context()); why != nil {
+		if why := service.TokenEnded(e.r.Context()); why != nil {
 			err = why
 		}
 		if err != nil {

@@ -24,8 +24,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/api/httpapi/problem"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/push"
 	"github.com/causeway-sync/causeway/internal/auth/audit"
-	"github.com/causeway-sync/causeway/internal/auth/authn"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/limits"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/vclock"
@@ -192,7 +192,7 @@ func (s *webSocket) serve(r *http.Request, rest *bufio.Reader) error {
 		defer unwatch()
 		access.NoteGranted(watched, access.ClaimsOf(r))
 		defer context.AfterFunc(watched, func() {
-			if why := authn.TokenEnded(watched); why != nil {
+			if why := service.TokenEnded(watched); why != nil {
 				s.conn.End(closeToken, problem.From(why).Code)
 			}
 		})()

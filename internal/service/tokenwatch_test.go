@@ -1,4 +1,4 @@
-package authn_test
+package service_test
 
 import (
 	"context"
@@ -8,15 +8,15 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/auth/authn"
 	"github.com/causeway-sync/causeway/internal/auth/token"
+	"github.com/causeway-sync/causeway/internal/service"
 )
 
 func TestContextEndsWithItsToken(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		var revoked atomic.Bool
-		ctx, stop := authn.WatchToken(t.Context(), func() error {
+		ctx, stop := service.WatchToken(t.Context(), func() error {
 			if revoked.Load() {
 				return token.ErrRevoked
 			}
@@ -30,9 +30,9 @@ func TestContextEndsWithItsToken(t *testing.T) {
 			t.Fatalf("the context of a valid token ended: %v", context.Cause(ctx))
 		}
 		revoked.Store(true)
-		time.Sleep(authn.WatchEvery)
-		if !errors.Is(authn.TokenEnded(child), token.ErrRevoked) || !errors.Is(context.Cause(ctx), token.ErrRevoked) {
-			t.Errorf("after the revocation: Ended = %v, cause = %v", authn.TokenEnded(child), context.Cause(ctx))
+		time.Sleep(service.WatchEvery)
+		if !errors.Is(service.TokenEnded(child), token.ErrRevoked) || !errors.Is(context.Cause(ctx), token.ErrRevoked) {
+			t.Errorf("after the revocation: Ended = %v, cause = %v", service.TokenEnded(child), context.Cause(ctx))
 		}
 	})
 }
@@ -41,12 +41,12 @@ func TestStopEndsTheChecks(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		var checks atomic.Int64
-		ctx, stop := authn.WatchToken(t.Context(), func() error { checks.Add(1); return nil })
-		time.Sleep(3*authn.WatchEvery + time.Millisecond)
+		ctx, stop := service.WatchToken(t.Context(), func() error { checks.Add(1); return nil })
+		time.Sleep(3*service.WatchEvery + time.Millisecond)
 		stop()
 		time.Sleep(time.Hour)
-		if checks.Load() != 3 || ctx.Err() == nil || authn.TokenEnded(ctx) != nil {
-			t.Errorf("%d checks, error %v, Ended %v; want 3, canceled, nil", checks.Load(), ctx.Err(), authn.TokenEnded(ctx))
+		if checks.Load() != 3 || ctx.Err() == nil || service.TokenEnded(ctx) != nil {
+			t.Errorf("%d checks, error %v, Ended %v; want 3, canceled, nil", checks.Load(), ctx.Err(), service.TokenEnded(ctx))
 		}
 	})
 }
