@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/region"
-	"github.com/causeway-sync/causeway/internal/tool/launch"
+	"github.com/causeway-sync/causeway/internal/tool/launch/ports"
 	"github.com/causeway-sync/causeway/sim"
 	"github.com/causeway-sync/causeway/sim/check"
 	"github.com/causeway-sync/causeway/sim/outage"
@@ -44,7 +44,7 @@ type run struct {
 
 	harming sync.Mutex // held by whoever harms the storage of a node; above member.life
 	dice    *rand.Rand // guarded by harming
-	ports   launch.PortSet
+	ports   ports.Set
 
 	mu      sync.Mutex // guards what follows
 	members []*member

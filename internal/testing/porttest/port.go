@@ -6,12 +6,12 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/causeway-sync/causeway/internal/tool/launch"
+	"github.com/causeway-sync/causeway/internal/tool/launch/ports"
 )
 
 // Set returns an empty set of reservations, which is released when the test ends.
-func Set(t testing.TB) *launch.PortSet {
-	var set launch.PortSet
+func Set(t testing.TB) *ports.Set {
+	var set ports.Set
 	t.Cleanup(func() {
 		if err := set.Release(); err != nil {
 			t.Error(err)
@@ -23,13 +23,13 @@ func Set(t testing.TB) *launch.PortSet {
 // Address reserves a loopback address.
 func Address(t testing.TB) string {
 	t.Helper()
-	return fmt.Sprintf("%s:%d", launch.Loopback, Base(t))
+	return fmt.Sprintf("%s:%d", ports.Loopback, Base(t))
 }
 
 // Base reserves a port and the ports at the given offsets from it, and returns the first.
 func Base(t testing.TB, offsets ...int) int {
 	t.Helper()
-	base, err := Set(t).Base(launch.Loopback, offsets...)
+	base, err := Set(t).Base(ports.Loopback, offsets...)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/store/inventory"
 	"github.com/causeway-sync/causeway/internal/tool/aged"
 	"github.com/causeway-sync/causeway/internal/tool/launch"
+	"github.com/causeway-sync/causeway/internal/tool/launch/ports"
 	"github.com/causeway-sync/causeway/protocol/replica"
 )
 
@@ -34,7 +35,7 @@ func measureAgedBackup(ctx context.Context, b *bench) error {
 			return nil, err
 		}
 		defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-		api, err := b.ports.Address(launch.Loopback)
+		api, err := b.ports.Address(ports.Loopback)
 		if err != nil {
 			return nil, err
 		}

@@ -10,7 +10,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/tool/launch"
+	"github.com/causeway-sync/causeway/internal/tool/launch/ports"
 )
 
 // nobody is the user and the group that run PostgreSQL for root, whom it refuses.
@@ -39,7 +39,7 @@ func (s *stage) serve(ctx context.Context, c *exec.Cmd, as *syscall.Credential, 
 
 // startRedis starts a Redis that syncs every write. It is spared snapshots and rewrites of its log.
 func (s *stage) startRedis(ctx context.Context) (system, error) {
-	addr, err := s.ports.Address(launch.Loopback)
+	addr, err := s.ports.Address(ports.Loopback)
 	if err != nil {
 		return system{}, err
 	}
@@ -109,7 +109,7 @@ func (s *stage) initPostgres(ctx context.Context, data string, flags ...string) 
 
 // servePostgres starts the server of a data directory, and runs a first statement.
 func (s *stage) servePostgres(ctx context.Context, data string, duties bool, first string) (system, error) {
-	addr, err := s.ports.Address(launch.Loopback)
+	addr, err := s.ports.Address(ports.Loopback)
 	if err != nil {
 		return system{}, err
 	}

@@ -11,7 +11,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
-	"github.com/causeway-sync/causeway/internal/tool/launch"
+	"github.com/causeway-sync/causeway/internal/tool/launch/ports"
 )
 
 const (
@@ -103,7 +103,7 @@ func (s *stage) startEdgeOf(ctx context.Context, at *site) (err error) {
 
 // startLeaf starts two nats-servers with JetStream, and returns the one that is a leaf node of the other.
 func (s *stage) startLeaf(ctx context.Context) (*process, error) {
-	hub, err := s.ports.Address(launch.Loopback)
+	hub, err := s.ports.Address(ports.Loopback)
 	if err != nil {
 		return nil, err
 	}

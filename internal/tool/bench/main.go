@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/tool/launch"
+	"github.com/causeway-sync/causeway/internal/tool/launch/ports"
 )
 
 // bench is one run of the program.
@@ -34,7 +35,7 @@ type bench struct {
 	couchdb string // the command of CouchDB
 	nats    string // the command of nats-server
 
-	ports   launch.PortSet
+	ports   ports.Set
 	started atomic.Int64 // servers so far
 }
 

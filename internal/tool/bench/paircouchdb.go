@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/tool/bench/httpraw"
-	"github.com/causeway-sync/causeway/internal/tool/launch"
+	"github.com/causeway-sync/causeway/internal/tool/launch/ports"
 )
 
 const (
@@ -89,7 +89,7 @@ func (s *stage) startCouchPair(ctx context.Context) (*pair, error) {
 
 // startCouch starts a server with an empty database that needs no login.
 func (s *stage) startCouch(ctx context.Context, name string) (*process, error) {
-	addr, err1 := s.ports.Address(launch.Loopback)
+	addr, err1 := s.ports.Address(ports.Loopback)
 	defaults, err2 := s.couchDefaults()
 	dir := filepath.Join(s.dir, name)
 	if err := errors.Join(err1, err2, os.Mkdir(dir, 0o700), os.WriteFile(dir+".args", []byte(couchArguments), 0o600),

@@ -15,7 +15,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
-	"github.com/causeway-sync/causeway/internal/tool/launch"
+	"github.com/causeway-sync/causeway/internal/tool/launch/ports"
 )
 
 const (
@@ -38,7 +38,7 @@ type natsServer struct {
 
 // startNATS starts a server that syncs each message to disk before it answers.
 func (s *stage) startNATS(ctx context.Context, name, leafnodes string) (*process, error) {
-	addr, err := s.ports.Address(launch.Loopback)
+	addr, err := s.ports.Address(ports.Loopback)
 	if err != nil {
 		return nil, err
 	}
@@ -63,7 +63,7 @@ func (s *stage) startNATS(ctx context.Context, name, leafnodes string) (*process
 }
 
 func (s *stage) startNATSPair(ctx context.Context) (*pair, error) {
-	addr, err := s.ports.Address(launch.Loopback)
+	addr, err := s.ports.Address(ports.Loopback)
 	if err != nil {
 		return nil, err
 	}

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/tool/launch"
+	"github.com/causeway-sync/causeway/internal/tool/launch/ports"
 )
 
 // processLimit bounds the start and the stop of a server.
@@ -130,7 +131,7 @@ func until(ctx context.Context, limit time.Duration, done func() (bool, error)) 
 
 // edge starts an edge; core is where it connects, empty for an edge alone.
 func (b *bench) edge(ctx context.Context, dir, core string, flags ...string) (*process, error) {
-	api, err := b.ports.Address(launch.Loopback)
+	api, err := b.ports.Address(ports.Loopback)
 	if err != nil {
 		return nil, err
 	}

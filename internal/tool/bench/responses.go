@@ -17,7 +17,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/modelserver/scripted"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
-	"github.com/causeway-sync/causeway/internal/tool/launch"
+	"github.com/causeway-sync/causeway/internal/tool/launch/ports"
 )
 
 const (
@@ -148,7 +148,7 @@ func (b *bench) startLiteLLM(ctx context.Context, server, key string) (*process,
     litellm_params: {model: openai/scripted, api_base: %q, api_key: none}
     model_info: {supports_native_streaming: true}`, server)
 	file := filepath.Join(b.dir, "litellm.yaml")
-	addr, err := b.ports.Address(launch.Loopback)
+	addr, err := b.ports.Address(ports.Loopback)
 	if err := errors.Join(err, os.WriteFile(file, config, 0o600)); err != nil {
 		return nil, err
 	}

@@ -23,6 +23,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/cluster/link"
 	"github.com/causeway-sync/causeway/internal/tool/launch"
+	"github.com/causeway-sync/causeway/internal/tool/launch/ports"
 	"github.com/causeway-sync/causeway/internal/tool/linkproxy"
 	"github.com/causeway-sync/causeway/protocol/peers"
 )
@@ -97,7 +98,7 @@ func (s *stage) systems(ctx context.Context, names ...string) ([]system, error) 
 func (s *stage) startEdge(ctx context.Context) (system, error) { return s.startEdgeWith(ctx) }
 
 func (s *stage) startEdgeWith(ctx context.Context, flags ...string) (system, error) {
-	addr, err := s.ports.Address(launch.Loopback)
+	addr, err := s.ports.Address(ports.Loopback)
 	if err != nil {
 		return system{}, err
 	}
@@ -123,7 +124,7 @@ func (s *stage) startRole(ctx context.Context, role, argument string) (*process,
 	if err != nil {
 		return nil, err
 	}
-	addr, err := s.ports.Address(launch.Loopback)
+	addr, err := s.ports.Address(ports.Loopback)
 	if err != nil {
 		return nil, err
 	}
@@ -210,7 +211,7 @@ func (s *stage) secureAPI(ctx context.Context, atCore string) (httpAPI, error) {
 	if !roots.AppendCertsFromPEM([]byte(root)) {
 		return httpAPI{}, fmt.Errorf("no root certificate in %q", root)
 	}
-	host, err := s.ports.Address(launch.Loopback)
+	host, err := s.ports.Address(ports.Loopback)
 	return httpAPI{host: host, view: viewFor("openai"), header: monitor, authorize: authorize,
 		tls: &tls.Config{RootCAs: roots, ServerName: "localhost"}}, err
 }

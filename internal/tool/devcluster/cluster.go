@@ -16,7 +16,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
-	"github.com/causeway-sync/causeway/internal/tool/launch"
+	"github.com/causeway-sync/causeway/internal/tool/launch/ports"
 )
 
 // localOrigins admits the web pages that this machine serves, such as the chat page and the pages of development servers.
@@ -47,7 +47,7 @@ type Started struct {
 // Run runs a cluster until ctx ends. It calls announce once, when all addresses accept connections. An error from announce
 // stops the cluster. Run returns a [*RegionCountError] if the data was made for another number of regions.
 func Run(ctx context.Context, o Options, announce func(Started) error) (err error) {
-	var reserved launch.PortSet
+	var reserved ports.Set
 	if o.BasePort == 0 {
 		if o.BasePort, err = reserved.Base(loopback, o.portOffsets()...); err != nil {
 			return err

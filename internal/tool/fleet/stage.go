@@ -10,7 +10,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/tool/fleet/light"
-	"github.com/causeway-sync/causeway/internal/tool/launch"
+	"github.com/causeway-sync/causeway/internal/tool/launch/ports"
 )
 
 // stage is one run. One goroutine goes through the steps, while shops, writers and meters work in the background.
@@ -19,7 +19,7 @@ type stage struct {
 	dir   string
 	began time.Time
 
-	reserved       launch.PortSet
+	reserved       ports.Set
 	cores          []*node
 	office         *node
 	reals          []*realShop

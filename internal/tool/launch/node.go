@@ -9,6 +9,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/node/compaction"
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/sync/syncconfig"
+	"github.com/causeway-sync/causeway/internal/tool/launch/ports"
 )
 
 // Node describes a node. Most fields are the configuration keys of the same name. A field that is zero gives no flag,
@@ -85,9 +86,9 @@ func unlessZero[T comparable](value T) string {
 
 // Layout describes a cluster on loopback: core-1, core-2 and so on, then edge-1, edge-2 and so on. Each edge knows all
 // core nodes. The data directories are below dir, and the ports are reserved in the given set.
-func Layout(reserved *PortSet, dir string, cores, edges int) (nodes []Node, err error) {
+func Layout(reserved *ports.Set, dir string, cores, edges int) (nodes []Node, err error) {
 	address := func() string {
-		addr, failed := reserved.Address(Loopback)
+		addr, failed := reserved.Address(ports.Loopback)
 		err = errors.Join(err, failed)
 		return addr
 	}

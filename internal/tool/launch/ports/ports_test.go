@@ -1,4 +1,4 @@
-package launch
+package ports
 
 import (
 	"net"
@@ -10,7 +10,7 @@ import (
 // Two sets share no memory, so they stand for two processes.
 func TestReservationOutlastsTheServer(t *testing.T) {
 	t.Parallel()
-	var mine, other PortSet
+	var mine, other Set
 	base, err := mine.Base(Loopback, 7)
 	if err != nil {
 		t.Fatal(err)

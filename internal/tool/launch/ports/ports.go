@@ -1,4 +1,9 @@
-package launch
+// Package ports reserves ports for servers that must know each other's address before they start, or that restart.
+// A port from ":0" is not enough, because any process may get that port once it is closed.
+//
+// A reservation is a listener on a second port, the guard. So it holds among all processes that use this package, also
+// while the server is down, and it ends with the process that made it.
+package ports
 
 import (
 	"context"
@@ -13,12 +18,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/run/process"
 )
 
-// This file reserves ports for servers that must know each other's address before they start, or that restart.
-// A port from ":0" is not enough, because any process may get that port once it is closed.
-//
-// A reservation is a listener on a second port, the guard. So it holds among all processes that use this package, also
-// while the server is down, and it ends with the process that made it.
-
 // Loopback is the usual host of reserved ports.
 const Loopback = "127.0.0.1"
 
@@ -30,17 +29,17 @@ const (
 	maxPortTries = 1000
 )
 
-// ErrPortReserved says that another set holds the port.
-var ErrPortReserved = errors.New("the port is reserved")
+// ErrReserved says that another set holds the port.
+var ErrReserved = errors.New("the port is reserved")
 
-// PortSet holds reservations. The zero value is empty and ready for concurrent use.
-type PortSet struct {
+// Set holds reservations. The zero value is empty and ready for concurrent use.
+type Set struct {
 	mu     sync.Mutex
 	guards []net.Listener
 }
 
 // Address reserves a port that is free on host, and returns HOST:PORT.
-func (s *PortSet) Address(host string) (string, error) {
+func (s *Set) Address(host string) (string, error) {
 	port, err := s.Base(host)
 	if err != nil {
 		return "", err
@@ -49,7 +48,7 @@ func (s *PortSet) Address(host string) (string, error) {
 }
 
 // Base reserves a port and the ports at the given offsets from it, and returns the first.
-func (s *PortSet) Base(host string, offsets ...int) (base int, err error) {
+func (s *Set) Base(host string, offsets ...int) (base int, err error) {
 	offsets = slices.Compact(slices.Sorted(slices.Values(append([]int{0}, offsets...))))
 	for range maxPortTries {
 		base = firstPort + rand.N(endPort-firstPort-slices.Max(offsets))
@@ -61,12 +60,12 @@ func (s *PortSet) Base(host string, offsets ...int) (base int, err error) {
 }
 
 // Reserve takes the ports at the offsets from a given base: all of them, or none.
-func (s *PortSet) Reserve(host string, base int, offsets []int) error {
-	var taken PortSet
+func (s *Set) Reserve(host string, base int, offsets []int) error {
+	var taken Set
 	for _, offset := range offsets {
 		guard, err := net.Listen("tcp", joinHostPort(Loopback, base+offset+guardStep))
 		if err != nil {
-			return errors.Join(ErrPortReserved, err, taken.Release())
+			return errors.Join(ErrReserved, err, taken.Release())
 		}
 		taken.guards = append(taken.guards, guard)
 		if err := process.CheckPortFree(context.Background(), joinHostPort(host, base+offset)); err != nil {
@@ -80,7 +79,7 @@ func (s *PortSet) Reserve(host string, base int, offsets []int) error {
 }
 
 // Release ends all reservations of the set.
-func (s *PortSet) Release() (err error) {
+func (s *Set) Release() (err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, guard := range s.guards {
