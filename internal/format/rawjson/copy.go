@@ -36,7 +36,7 @@ func AppendString(b []byte, s string) []byte {
 	if isPlainName(s) {
 		return append(append(append(b, '"'), s...), '"')
 	}
-	if !utf8.ValidString(s) || strings.Contains(s, "\u2028") || strings.Contains(s, "\u2029") {
+	if !utf8.ValidString(s) || hasSeparators(s) {
 		return appendEncoded(b, s)
 	}
 	out := append(slices.Grow(b, len(s)+min(len(s)/8, 256)+2), '"') // with room for some escapes

@@ -64,3 +64,17 @@ func FuzzString(f *testing.F) {
 		}
 	})
 }
+
+// Redis elements are put together from their stored parts, and ids are hashes of encoded messages. So these bytes are stored data.
+func TestMarshalKeepsItsBytes(t *testing.T) {
+	t.Parallel()
+	got, err := rawjson.Marshal(map[string]any{
+		"raw":   json.RawMessage("\"<\u2028\\u2029\\u00e4\""),
+		"text":  "<\u2028\u2029ä",
+		"words": []string{"\u2029", "&"},
+	})
+	const want = "{\"raw\":\"<\u2028\\u2029\\u00e4\"," + `"text":"<\u2028\u2029ä","words":["\u2029","&"]}`
+	if err != nil || string(got) != want {
+		t.Errorf("got %+q, %v; want %+q", got, err, want)
+	}
+}

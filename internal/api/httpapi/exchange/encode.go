@@ -3,30 +3,29 @@ package exchange
 import (
 	"bytes"
 	"encoding/json"
+	jsonv2 "encoding/json/v2"
 	"fmt"
 	"net/http"
 	"strconv"
 	"strings"
 	"sync"
 
+	"github.com/causeway-sync/causeway/internal/format/rawjson"
 	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // maxPooled keeps one huge answer from staying in memory.
 const maxPooled = 256 << 10
 
-// Encoder is a buffer with a JSON encoder on it; making one costs more than using it.
+// Encoder is a buffer for JSON; making one costs more than using it.
 type Encoder struct {
 	buf  bytes.Buffer
-	enc  *json.Encoder
 	open int // length of buf after BeginObject
 }
 
 var encoders = sync.Pool{New: func() any {
 	e := &Encoder{}
 	e.buf.Grow(4 << 10) // most messages are encoded in place
-	e.enc = json.NewEncoder(&e.buf)
-	e.enc.SetEscapeHTML(false) // clients get back the bytes that they wrote
 	return e
 }}
 
@@ -103,7 +102,7 @@ func (e *Encoder) encode(v any) error {
 	case json.Marshaler:
 		b, err = v.MarshalJSON()
 	default:
-		return e.enc.Encode(v)
+		return e.encodeLine(v)
 	}
 	if err != nil {
 		return err
@@ -124,10 +123,20 @@ type RawListing struct {
 	Rest     any
 }
 
+// encodeLine appends any value and a line break. Clients get back the bytes that they wrote.
+func (e *Encoder) encodeLine(v any) error {
+	start := e.buf.Len()
+	if err := jsonv2.MarshalWrite(&e.buf, v, rawjson.Verbatim); err != nil {
+		e.buf.Truncate(start)
+		return err
+	}
+	return e.buf.WriteByte('\n')
+}
+
 // encodeListing writes the n messages itself: json.Encoder would check each one again, byte by byte.
 func (e *Encoder) encodeListing(page any, n int, message func(i int) ([]byte, error)) error {
 	start := e.buf.Len()
-	if err := e.enc.Encode(page); err != nil {
+	if err := e.encodeLine(page); err != nil {
 		return err
 	}
 	rest, ok := strings.CutPrefix(string(e.buf.Bytes()[start:]), `{"messages":null`)
