@@ -1,8 +1,9 @@
 package text
 
-import "slices"
-
-import "fmt"
+import (
+	"fmt"
+	"slices"
+)
 
 // piece is a transformed operation: delete del characters at pos, or insert
 // the text of the events [from, to) there.

@@ -152,7 +152,7 @@ func TestInstalls(t *testing.T) {
 	t.Run("dapr", func(t *testing.T) {
 		u := newUser(t)
 		u.env = append([]string{"GOBIN=" + u.dir}, u.env...)
-		u.install("docs/integrate/README.md", `(?:GOTOOLCHAIN=\S+ )?go install `)
+		u.install("docs/integrate/README.md", `go install `)
 		if help := u.run("./causeway-dapr -h 2>&1"); !strings.Contains(help, "state.causeway") {
 			t.Errorf("the program says %q", help)
 		}

@@ -49,9 +49,12 @@ func Missing(t testing.TB, what, remedy string) {
 
 // debianPackages names the package of each program whose package has another name than the program.
 var debianPackages = map[string]string{
-	"chronyd": "chrony", "ip": "iproute2", "nft": "nftables", "node": "nodejs", "promtool": "prometheus",
-	"python3": "python3-venv", "redis-cli": "redis-tools", "tc": "iproute2",
+	"chronyd": "chrony", "ip": "iproute2", "nft": "nftables", "promtool": "prometheus",
+	"redis-cli": "redis-tools", "tc": "iproute2",
 }
+
+// notFromDebian names the programs that Debian lacks, or has in too old a version.
+var notFromDebian = map[string]string{"node": "Node 26", "python3": "Python 3.14", "vault": "HashiCorp Vault or OpenBao"}
 
 // Tool returns the path of a program, which may also have one of the other names. Without it, the test ends by [Missing].
 func Tool(t testing.TB, name string, others ...string) string {
@@ -63,8 +66,8 @@ func Tool(t testing.TB, name string, others ...string) string {
 	}
 	pkg := cmp.Or(debianPackages[name], name)
 	remedy := "install it, on Debian with `apt-get install " + pkg + "`"
-	if name == "vault" { // Debian has no package of it
-		remedy = "install HashiCorp Vault or OpenBao"
+	if program, ok := notFromDebian[name]; ok {
+		remedy = "install " + program
 	}
 	Missing(t, name, remedy)
 	return ""
