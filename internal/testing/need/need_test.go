@@ -28,7 +28,7 @@ func TestOnlyAPlainRunSkipsForAMissingTool(t *testing.T) {
 		t.Setenv(variable, "1")
 		r := &recorded{TB: t}
 		Tool(r, "node")
-		if want := end + " needs node: install it, on Debian with `apt-get install nodejs`"; len(r.ends) == 0 || r.ends[0] != want {
+		if want := end + " needs node: install Node 26"; len(r.ends) == 0 || r.ends[0] != want {
 			t.Errorf("%s=1: %q, want %q", variable, r.ends, want)
 		}
 	}
