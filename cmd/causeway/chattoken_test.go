@@ -14,6 +14,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/auth/token"
 	"github.com/causeway-sync/causeway/internal/testing/browsertest"
+	"github.com/causeway-sync/causeway/internal/testing/need"
 )
 
 // tokenOf makes a token that holds at one node.
@@ -39,6 +40,7 @@ func tokenOf(t *testing.T, own *credentials.Set, scope string, change ...func(*t
 // under names that lead to this machine.
 func TestChatWithToken(t *testing.T) {
 	t.Parallel()
+	need.Full(t)
 	browsertest.Path(t)
 	page := httptest.NewUnstartedServer(nil)
 	defer page.Close()

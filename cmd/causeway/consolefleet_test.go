@@ -18,6 +18,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/service/fleetview"
 	"github.com/causeway-sync/causeway/internal/testing/browsertest"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/testing/need"
 	"github.com/causeway-sync/causeway/internal/testing/porttest"
 	"github.com/causeway-sync/causeway/protocol"
 )
@@ -183,6 +184,7 @@ func (c *fedChain) firstScreens(o operator, name, inStatus, inConsole string) {
 //test:norace tests pages, with the same nodes as other tests
 func TestConsoleOfAChain(t *testing.T) {
 	t.Parallel()
+	need.Full(t)
 	browsertest.Path(t)
 	c := newFedChain(t)
 	o := openConsole(t, c.url+"/console/")

@@ -8,6 +8,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/testing/browsertest"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/testing/need"
 )
 
 // TestConsoleOutage: after an outage of two shops, an operator at the core finds what the fallback of one has said.
@@ -15,6 +16,7 @@ import (
 //test:norace tests pages, with the same nodes as other tests
 func TestConsoleOutage(t *testing.T) {
 	t.Parallel()
+	need.Full(t)
 	browsertest.Path(t)
 	base := freeBase(t)
 	defer dev(t, base, t.TempDir(), "--log", "error")()

@@ -21,6 +21,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/token"
 	"github.com/causeway-sync/causeway/internal/testing/browsertest"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/testing/need"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -60,6 +61,7 @@ type sharedDesk struct {
 //test:norace tests pages, with the same nodes as other tests
 func TestConsoleKeepsWhatStaffWrite(t *testing.T) {
 	t.Parallel()
+	need.Full(t)
 	browsertest.Path(t)
 	data, at := t.TempDir(), devPorts(freeBase(t))
 	defer dev(t, int(at), data, "--secure", "--log", "error")()

@@ -9,6 +9,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/testing/browsertest"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/testing/need"
 )
 
 // personStory is a core node, a shop that is cut off, and a browser. Its steps build on each other.
@@ -21,6 +22,7 @@ type personStory struct {
 
 func TestConsolePerson(t *testing.T) {
 	t.Parallel()
+	need.Full(t)
 	browsertest.Path(t)
 	c := e2etest.NewFounded(t, 1)
 	s := &personStory{cluster: c, core: &regionNode{t: t, url: c.CoreURL}, shop: &regionNode{t: t, url: c.Sites[0].URL},

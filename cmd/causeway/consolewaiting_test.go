@@ -62,6 +62,7 @@ func fillShops(t *testing.T, node string, spaces, each int) (waiting int) {
 //test:norace tests pages, with the same nodes as other tests
 func TestConsoleWaiting(t *testing.T) {
 	t.Parallel()
+	need.Full(t)
 	browsertest.Path(t)
 	spaces, each := 2, 30
 	if need.IsFull() {
@@ -134,6 +135,7 @@ func keepsFocus(o operator, sessions string, waiting int) {
 //test:norace tests pages, with the same nodes as other tests
 func TestConsoleUnanswered(t *testing.T) {
 	t.Parallel()
+	need.Full(t)
 	browsertest.Path(t)
 	base := freeBase(t)
 	defer dev(t, base, t.TempDir(), "--log", "error")()

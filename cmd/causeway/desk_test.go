@@ -12,6 +12,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/token"
 	"github.com/causeway-sync/causeway/internal/testing/browsertest"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/testing/need"
 )
 
 // is fails the test unless an expression has a value in the page.
@@ -137,6 +138,7 @@ func rendersMarkdown(page chatter) {
 // TestDeskRights: the console offers what the token allows, and nothing else.
 func TestDeskRights(t *testing.T) {
 	t.Parallel()
+	need.Full(t)
 	browsertest.Path(t)
 	cfg := core.DefaultConfig()
 	cfg.Node, cfg.Data, cfg.API, cfg.NATS, cfg.Tokens.Require = "core-1", t.TempDir(), "127.0.0.1:0", "127.0.0.1:0", "always"

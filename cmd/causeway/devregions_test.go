@@ -76,6 +76,7 @@ func crossRegions(t *testing.T, data, session string) {
 //test:norace tests pages, with the same nodes as other tests
 func TestRegionsInPages(t *testing.T) {
 	t.Parallel()
+	need.Full(t)
 	browsertest.Path(t)
 	at := devPorts(freeBase(t))
 	defer dev(t, int(at), t.TempDir(), "--regions", "2", "--log", "error")()

@@ -10,6 +10,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/testing/browsertest"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/testing/need"
 )
 
 // showLostPhoto opens a session whose message m shows a file that no node has, and returns the file's id.
@@ -61,6 +62,7 @@ func TestIncompleteSessionsAreNamed(t *testing.T) {
 
 func TestConsoleNamesIncompleteSessions(t *testing.T) {
 	t.Parallel()
+	need.Full(t)
 	browsertest.Path(t)
 	c := e2etest.NewCluster(t, 0)
 	showLostPhoto(t, c.CoreURL, "ann")

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/testing/need"
 )
 
 // expect sends commands in turn and compares the replies. A command has no spaces in its arguments, or
@@ -115,6 +116,7 @@ func TestManyArguments(t *testing.T) {
 // A counter takes any number of additions, and its room does not grow with them.
 func TestManyAdditions(t *testing.T) {
 	t.Parallel()
+	need.Full(t)
 	address, stop := serve(t, newMemory(t))
 	defer stop()
 	c := dial(t, address)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/region"
+	"github.com/causeway-sync/causeway/internal/testing/need"
 )
 
 // traffic is what an exchange has moved.
@@ -182,6 +183,7 @@ func TestLastingDifference(t *testing.T) {
 // TestLongListOfNames: the names take two pages, and the edge is at another core node for the second one.
 func TestLongListOfNames(t *testing.T) {
 	t.Parallel()
+	need.Full(t)
 	acme := found(t, "acme")
 	const count = 4100
 	all := acme.revocations(t, count)
@@ -204,6 +206,7 @@ func TestLongListOfNames(t *testing.T) {
 // Whatever that exchange has left, the next one with a single core node makes both sides equal.
 func TestAnyCoreNodeMayAnswer(t *testing.T) {
 	t.Parallel()
+	need.Full(t)
 	acme := found(t, "acme")
 	all := acme.revocations(t, 500)
 	for seed := range uint64(9) {
