@@ -1,6 +1,7 @@
 package releases
 
 import (
+	"os"
 	"path"
 	"path/filepath"
 	"regexp"
@@ -50,6 +51,7 @@ func TestReleasedTestsWithTodaysClients(t *testing.T) {
 	t.Parallel()
 	need.Full(t)
 	changed := strings.Fields(string(Last.git(t, "diff", "--name-only", "--no-renames", "--diff-filter=a", Last.Commit)))
+	changed = slices.DeleteFunc(changed, func(file string) bool { return lostOnlyFutureImport(t, file) })
 	for _, s := range suites {
 		s.check(t, Last, todaysClients, slices.DeleteFunc(Last.files(t, s.pattern), func(file string) bool {
 			if strings.HasSuffix(file, "_upgrade.py") {
@@ -63,6 +65,18 @@ func TestReleasedTestsWithTodaysClients(t *testing.T) {
 			return same
 		}))
 	}
+}
+
+// lostOnlyFutureImport reports whether a test file of the Python adapters is that of the last release without its import from
+// __future__, which changes nothing that these tests check.
+func lostOnlyFutureImport(t *testing.T, file string) bool {
+	t.Helper()
+	if path.Dir(file) != "integrations/python" {
+		return false
+	}
+	today, err := os.ReadFile(filepath.Join(need.Repository(t), file))
+	released := string(Last.git(t, "show", Last.Commit+":"+file))
+	return err == nil && string(today) == strings.Replace(released, "from __future__ import annotations\n\n", "", 1)
 }
 
 // affected reports whether a released test file with the given text may check something else than today's file of that
