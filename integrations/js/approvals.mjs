@@ -17,9 +17,11 @@ export async function listed({ id }) {
 /** Runs a function while the first edge is cut off. The second edge has written the space before, so neither edge owns it. */
 export async function duringCut(session, work) {
   const there = clientOf(edges[1]).session(session.id);
-  await until(() => there.document().catch(() => false));
+  // The label follows all earlier writes of the first edge. That edge would itself decide the claim of a call that has not left it.
+  await session.label({ seen: "no" });
+  await until(async () => (await there.document().catch(() => {}))?.labels.seen === "no");
   await there.label({ seen: "yes" });
-  await until(async () => (await session.document()).labels.seen);
+  await until(async () => (await session.document()).labels.seen === "yes");
   await link(1, false);
   try {
     return await work(there);
