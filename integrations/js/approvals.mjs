@@ -1,4 +1,5 @@
 // What the tests of approvals share.
+import { beforeEach } from "node:test";
 import { clientOf, edges, link, until } from "./cluster.mjs";
 
 /** Each approval of a session as one line: tool, proposed dose, verdicts, outcome, and the dose that was run. */
@@ -7,6 +8,9 @@ export async function recordOf(session) {
     [tool, proposed?.mg, ...decisions.map(({ verdict }) => verdict), outcome?.state, outcome?.arguments?.mg].filter(Boolean).join(" ");
   return (await session.approvals()).map(line);
 }
+
+// An edge itself decides the claim of a call that it wrote while it was cut off. So a test begins only when the first edge is back from earlier cuts.
+beforeEach(() => until(async () => (await (await fetch(`${edges[0]}/v1/status?brief=true`)).json()).link.state === "attached"));
 
 /** The tools for whose approval a session is on the waiting list of the first edge. It gives nothing if the session is not listed. */
 export async function listed({ id }) {
@@ -17,11 +21,9 @@ export async function listed({ id }) {
 /** Runs a function while the first edge is cut off. The second edge has written the space before, so neither edge owns it. */
 export async function duringCut(session, work) {
   const there = clientOf(edges[1]).session(session.id);
-  // The label follows all earlier writes of the first edge. That edge would itself decide the claim of a call that has not left it.
-  await session.label({ seen: "no" });
-  await until(async () => (await there.document().catch(() => {}))?.labels.seen === "no");
+  await until(() => there.document().catch(() => false));
   await there.label({ seen: "yes" });
-  await until(async () => (await session.document()).labels.seen === "yes");
+  await until(async () => (await session.document()).labels.seen);
   await link(1, false);
   try {
     return await work(there);
