@@ -4,6 +4,7 @@ import { test } from "node:test";
 import { emptyCheckpoint } from "@langchain/langgraph";
 import { TASKS } from "@langchain/langgraph-checkpoint";
 import { CausewaySaver, CausewayStore } from "@causeway-sync/client/langgraph";
+import { list, newSaver, putChain, range } from "./chains.mjs";
 import { clientOf, edges } from "./cluster.mjs";
 
 const client = clientOf(edges[0]);
@@ -30,6 +31,28 @@ test("a get downloads only its item", async (t) => {
   const many = await cost();
   assert.equal(many.requests, few.requests);
   assert.ok(many.bytes < 1.2 * few.bytes, `${many.bytes} bytes against ${few.bytes}`);
+});
+
+test("only the first list downloads the history", async (t) => {
+  const thread_id = "costs-list";
+  async function listTwice(first, end) {
+    await putChain(thread_id, range(first, end));
+    const saver = newSaver(), cost = () => downloads(t, () => Array.fromAsync(saver.list({ configurable: { thread_id } }, { limit: 2 })));
+    assert.equal((await cost()).requests, 4); // the session, its messages, one page of changes, and what is new since the first call
+    await putChain(thread_id, [end]);
+    return cost();
+  }
+  const few = await listTwice(0, 10), many = await listTwice(11, 100);
+  assert.equal(many.requests, few.requests);
+  assert.ok(many.bytes < 1.2 * few.bytes, `${many.bytes} bytes against ${few.bytes}`);
+});
+
+test("a list reads all pages of the history", async (t) => {
+  const plain = fetch;
+  await putChain("costs-pages", range(0, 10));
+  const paged = t.mock.method(globalThis, "fetch", (url, options) => plain(String(url).replace("limit=1000", "limit=3"), options));
+  assert.equal((await list("costs-pages")).length, 10);
+  assert.ok(paged.mock.callCount() > 7);
 });
 
 test("a new saver reads a checkpoint of an old format with the sends of its parent", async () => {

@@ -238,7 +238,7 @@ export class Link {
   async #readChanges(thread) {
     const names = [], lines = new Map();
     for (let since = "", more = true; more;) {
-      const { changes, next } = await this.#get(`/changes?${PAGE}&since=${since}`);
+      const { changes, next, caught_up: isEnd } = await this.#get(`/changes?${PAGE}&since=${since}`);
       for (const { type, at, context, message: given } of changes) {
         const message = given && asFirstNamed(given);
         names.push(...take(context, thread).map(([, name]) => name));
@@ -246,7 +246,7 @@ export class Link {
         if (type === "message" && !line) lines.set(message.id, new Line(message));
         if (type === "edit") line?.revise({ ...line.stored, ...message, role: line.stored.role, edited_at: at });
       }
-      [since, more] = [next, changes.length > 0];
+      [since, more] = [next, changes.length > 0 && !isEnd];
     }
     for (const [name, known] of thread.conversation.lines) {
       lines.get(name)?.revise(known.stored);

@@ -185,7 +185,7 @@ class Link:
         since, more = "", True
         while more:
             page: dict[str, Any] = yield from calls.ask("GET", "changes", query={"since": since, **PAGE})
-            since, more = page["next"], bool(page["changes"])
+            since, more = page["next"], bool(page["changes"]) and not page.get("caught_up")
             for change in page["changes"]:
                 names.update(self._take(change.get("context"), thread).values())
                 message = as_first_named(change.get("message", {}))
