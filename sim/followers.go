@@ -30,7 +30,13 @@ type follower struct {
 	space, session string
 	cursor         vclock.Vector
 	writes         map[keyedWrite]vclock.Dot // that it got, with the op
+	emptied        map[string]bool           // the ops that it got as erased or forgotten, and so without their keys
 	resets         int                       // of the history that it has looked at
+}
+
+// newFollower returns a follower of a session, or of the whole space if id is empty.
+func newFollower(space, id string) *follower {
+	return &follower{space: space, session: id, writes: map[keyedWrite]vclock.Dot{}, emptied: map[string]bool{}}
 }
 
 // keyedWrite names what the ops of one request have in common.
@@ -49,7 +55,7 @@ func (n *node) follower(lane, space string) *follower {
 	w, name := n.w, followerName{lane, space}
 	f := w.followers[name]
 	if f == nil || slices.ContainsFunc(w.history.Resets[f.resets:], func(r check.Reset) bool { return r.Node == lane }) {
-		f = &follower{space: space, writes: map[keyedWrite]vclock.Dot{}}
+		f = newFollower(space, "")
 		w.followers[name] = f
 	}
 	f.resets = len(w.history.Resets)
@@ -78,7 +84,7 @@ func (n *node) moveFollower(space string) {
 
 // followSession follows a session from its beginning.
 func (n *node) followSession(space, id string) {
-	(&follower{space: space, session: id, writes: map[keyedWrite]vclock.Dot{}}).read(n)
+	newFollower(space, id).read(n)
 }
 
 // noteWaits is called in a transaction that has changed the feeds of a space. It keeps since when ops have
@@ -130,7 +136,11 @@ func (f *follower) judge(r session.Reader, n *node, c *session.Change) error {
 	if err != nil {
 		return err
 	}
-	if c.Type != "forgotten" && c.Type != "erased" {
+	if c.Type == "forgotten" || c.Type == "erased" {
+		for back := range max(vclock.Seq(c.Ops), 1) {
+			f.emptied[vclock.Dot{Origin: dot.Origin, Seq: dot.Seq - back}.String()] = true
+		}
+	} else {
 		rec, _, err := session.RecordAt(r, f.space, dot)
 		if err != nil {
 			return err
@@ -165,7 +175,7 @@ func (f *follower) judgeOnce(r session.Reader, n *node, c *session.Change, op *s
 	n.w.judged[followedOnce]++
 	first, got := f.writes[name]
 	switch repeat := c.Type == views.ChangeRepeat; {
-	case repeat && !got:
+	case repeat && !got && !f.emptied[c.Repeats]:
 		n.w.problem(followedOnce, n.lane, "op %v of %s/%s is told as a repeat of %s, which was not told", op.Dot, f.space, op.Session, c.Repeats)
 	case repeat:
 		n.w.facts["repeat_told"]++

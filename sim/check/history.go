@@ -24,6 +24,9 @@ type History struct {
 	// GivenUp are the ops whose records were damaged, and which their authors gave up. A node may list a stand-in
 	// without content in the place of such an op.
 	GivenUp []GivenUp
+	// Lost has the stamps of the writes that were given up, or of which faults have left no copy. A later write to the same
+	// session may have borrowed its stamp from one of them.
+	Lost []LostStamp
 	// KeyLost are the calls, by ID, of which an op was given up. A retry may find no key, and make its ops again.
 	KeyLost []int
 	// Resets are the moments at which what a node shows may fall back: its storage
@@ -226,6 +229,13 @@ type Op struct {
 type GivenUp struct {
 	Space, Origin string
 	Seq           uint64
+}
+
+// LostStamp is the stamp of a write that is gone.
+type LostStamp struct {
+	Space, Session string
+	Wall           uint64 // in milliseconds
+	Logical        uint16
 }
 
 // Final is what a healthy node shows when the run is over.

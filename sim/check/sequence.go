@@ -279,16 +279,24 @@ func (q *sequence) firstMovedBehind(v *view, w int32, began time.Duration) int32
 			continue
 		}
 		tries := q.s.writes[v.puts[i]].req.calls
-		author, _, _ := strings.Cut(v.seen.Messages[i].Origin, "~")
 		shown := slices.IndexFunc(tries, func(try int32) bool {
-			node, _, _ := strings.Cut(calls[try].Node, "+")
-			return node == author && calls[try].Outcome != Refused
+			return q.s.ix.mayWriteAs(calls[try].Node, v.seen.Messages[i].Origin) && calls[try].Outcome != Refused
 		})
 		if shown > 0 && calls[tries[0]].Begin < began && calls[tries[shown]].End > began {
 			return int32(i + 1)
 		}
 	}
 	return int32(len(v.puts) + 1)
+}
+
+// mayWriteAs reports whether a node may be the author of an origin's ops. A clone has the name of its original, so the
+// names decide only if no op tells which machine wrote as the origin.
+func (ix *index) mayWriteAs(node, origin string) bool {
+	if author, known := ix.authors[origin]; known && author != severalAuthors {
+		return node == author
+	}
+	original, _, _ := strings.Cut(node, "+")
+	return strings.HasPrefix(origin, original+"~")
 }
 
 func (q *sequence) misplaced(j *judge, v *view, x, w int32) {

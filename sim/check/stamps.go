@@ -53,9 +53,7 @@ func (t *stampTable) judgeFeeds(j *judge, l *list) {
 				"%s lists op %s.%d of %s with stamp %d.%d, behind %d.%d of op %d",
 				l.where(), op.Origin, op.Seq, l.space, op.Wall, op.Logical, before.Wall, before.Logical, before.Seq)
 		}
-		if !t.maybeBorrowed(l.space, op.Session, op.stamp()) {
-			last[op.Origin] = op
-		}
+		last[op.Origin] = op
 	}
 }
 
@@ -70,13 +68,6 @@ func (t *stampTable) borrowed(space, session string, at stamp) bool {
 		before = stamp{at.wall - 1, math.MaxUint16}
 	}
 	return t.taken[sessionStamp{space, session, before}] > 0
-}
-
-// maybeBorrowed reports whether the stamp before one may have been that of a write that is
-// gone. Then it may lie ahead of what the node wrote afterwards.
-func (t *stampTable) maybeBorrowed(space, session string, at stamp) bool {
-	name := space + "/" + session
-	return at.logical > 0 && !t.given[stamp{at.wall, at.logical - 1}] && (t.lost[t.ix.named[name]] || t.gaveUp[name])
 }
 
 // rises reports whether b is later than a, as far as stamps are known.
@@ -112,17 +103,16 @@ type stampTable struct {
 	ix     *index
 	stamps map[*session][]stamped
 	taken  map[sessionStamp]int // ops
-	given  map[stamp]bool       // to any op
 	forgot bool                 // some list has ops of which nothing is told
 	lost   map[*session]bool    // sessions of which writes may be gone
-	gaveUp map[string]bool      // sessions with a stand-in, which lacks the stamp of its op; by space/id
 }
 
-// stampTable takes the stamps from the final lists: there each op has the place
-// that it keeps.
+// stampTable takes the stamps from the final lists, where each op has the place that it keeps, and from the lost writes.
 func (ix *index) stampTable() *stampTable {
-	t := &stampTable{ix: ix, stamps: map[*session][]stamped{}, taken: map[sessionStamp]int{}, given: map[stamp]bool{},
-		lost: map[*session]bool{}, gaveUp: map[string]bool{}}
+	t := &stampTable{ix: ix, stamps: map[*session][]stamped{}, taken: map[sessionStamp]int{}, lost: map[*session]bool{}}
+	for _, op := range ix.h.Lost {
+		t.taken[sessionStamp{op.Space, op.Session, stamp{op.Wall, op.Logical}}]++
+	}
 	for _, s := range ix.sessions {
 		for w := range s.writes {
 			t.lost[s] = t.lost[s] || s.excused(int32(w))
@@ -142,10 +132,6 @@ func (ix *index) stampTable() *stampTable {
 			seen[name] = op.Seq
 			t.forgot = t.forgot || op.Ops > 0
 			t.taken[sessionStamp{l.space, op.Session, op.stamp()}]++
-			t.given[op.stamp()] = true
-			if ix.standsIn(l, op) {
-				t.gaveUp[l.space+"/"+op.Session] = true
-			}
 			t.take(l.space, op)
 		}
 	})
@@ -241,9 +227,6 @@ func (t *stampTable) judgeRising(j *judge, node string, list []timed) {
 		w := &list[i]
 		for ; done < len(over) && over[done].end < w.begin; done++ {
 			o := &over[done]
-			if t.maybeBorrowed(o.s.space, o.s.id, o.at) {
-				continue
-			}
 			if latest == nil || o.at.compare(latest.at) > 0 {
 				latest = &over[done]
 			}

@@ -46,6 +46,11 @@ func (l *Ledger) ExcuseWrites(p *plan.Plan, h *check.History, left, disputed map
 	clear(h.ExcusedCalls)
 	h.CoreDestroyed, h.MustStay = p.CoreDestroyed(), nil
 	lost := slices.DeleteFunc(slices.Clone(l.writes), func(write *Write) bool { return write.Excuse == nil && write.Latest(left) != nil })
+	h.Lost = nil
+	for _, write := range lost {
+		op := &write.Ops[0].Op
+		h.Lost = append(h.Lost, check.LostStamp{Space: op.Space, Session: op.Session, Wall: op.Stamp.Wall, Logical: op.Stamp.Logical})
+	}
 	var kept []*Write
 	for _, write := range l.writes {
 		op := &write.Ops[0].Op
