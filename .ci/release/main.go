@@ -37,7 +37,7 @@ var targets = []target{
 		wheel: "manylinux_2_17_aarch64.musllinux_1_1_aarch64", npm: "linux-arm64"},
 	{name: "causeway-linux-armv7", debian: "armhf", rpm: "armv7hl", arch: "arm", variant: "v7",
 		wheel: "manylinux_2_17_armv7l.musllinux_1_1_armv7l", npm: "linux-arm"},
-	{name: "causeway-darwin-arm64", wheel: "macosx_12_0_arm64", npm: "darwin-arm64"},
+	{name: "causeway-darwin-arm64", wheel: "macosx_13_0_arm64", npm: "darwin-arm64"},
 }
 
 // release is what is made.

@@ -91,7 +91,7 @@ func TestWheels(t *testing.T) {
 		"manylinux_2_17_x86_64.musllinux_1_1_x86_64":   "causeway-linux-amd64",
 		"manylinux_2_17_aarch64.musllinux_1_1_aarch64": "causeway-linux-arm64",
 		"manylinux_2_17_armv7l.musllinux_1_1_armv7l":   "causeway-linux-armv7",
-		"macosx_12_0_arm64":                            "causeway-darwin-arm64",
+		"macosx_13_0_arm64":                            "causeway-darwin-arm64",
 		"any":                                          "",
 	} {
 		files := readWheel(t, r, stem, platforms)
