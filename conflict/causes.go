@@ -133,7 +133,8 @@ func (c *causeIndex) knownBlocker(i int) int {
 	return -1
 }
 
-// chooseInCycle returns the first message that waits only for hearsay, or else the first one.
+// chooseInCycle returns the first message that waits only for hearsay, or else the first one. [causeIndex.earliestHeardOf]
+// may put a message outside the cycle before it.
 //
 // If no retry explains the cycle, a version covers a message that was written after it, as when a node reuses numbers
 // after a memory snapshot. Then the earliest message counts as the first, so that this version gives way.
@@ -143,7 +144,33 @@ func (c *causeIndex) chooseInCycle(cycle []int) int {
 	if !byRetry {
 		slices.SortStableFunc(cycle, func(i, j int) int { return c.messages[i].Stamp.Compare(c.messages[j].Stamp) })
 	}
-	return cycle[max(slices.IndexFunc(cycle, func(i int) bool { return c.knownBlocker(i) < 0 }), 0)]
+	at := slices.IndexFunc(cycle, func(i int) bool { return c.knownBlocker(i) < 0 })
+	if at < 0 {
+		return cycle[0]
+	}
+	return c.earliestHeardOf(cycle[at])
+}
+
+// earliestHeardOf returns the message to list in place of i, which waits only for hearsay. That is i, unless its client had
+// seen an earlier message that also waits only for hearsay. So a version that is wrong on one message still holds for the others.
+func (c *causeIndex) earliestHeardOf(i int) int {
+	earliest := i
+	for k := range c.hearsay {
+		h := &c.hearsay[k]
+		if !c.messages[i].Seen.Covers(h.Of) {
+			continue
+		}
+		for other := range h.left {
+			m := &c.messages[other]
+			if !c.listed[other] && m.Stamp.Compare(c.messages[earliest].Stamp) < 0 && h.Covers(m) && c.knownBlocker(other) < 0 {
+				earliest = other
+			}
+		}
+	}
+	if earliest == i {
+		return i
+	}
+	return c.earliestHeardOf(earliest)
 }
 
 // cycleComesFromRetry reports whether a message of the cycle waits for a retried message, although its node had not seen the

@@ -31,3 +31,23 @@ func TestVersionOfAReusedNumberGivesWay(t *testing.T) {
 		}
 	}
 }
+
+// A client saw op 2 at a copy of node x, and then wrote at a and at b. Later the other copy used number 2 again, for a
+// message that follows the client's second one. Only the version's word on that message may give way.
+func TestVersionGivesWayOnlyOnTheLaterMessage(t *testing.T) {
+	t.Parallel()
+	dot := func(origin vclock.Origin, seq vclock.Seq) vclock.Dot { return vclock.Dot{Origin: origin, Seq: seq} }
+	message := func(wall uint64, put vclock.Dot) conflict.Causes {
+		return conflict.Causes{Parent: -1, Puts: []vclock.Dot{put}, Seen: vclock.Of(put), Stamp: clocksync.Stamp{Wall: wall}}
+	}
+	first, second, reused := message(10, dot("a~1", 2)), message(20, dot("b~1", 2)), message(30, dot("x~1", 2))
+	hearsay := []conflict.Hearsay{
+		{Of: dot("a~1", 1), Version: vclock.Of(dot("x~1", 2))},
+		{Of: dot("b~1", 1), Version: vclock.Of(dot("x~1", 2), dot("a~1", 2))},
+		{Of: dot("x~1", 1), Version: second.Seen},
+	}
+	order, cyclic := conflict.SortByCauses([]conflict.Causes{first, second, reused}, hearsay)
+	if want := []int{0, 1, 2}; !cyclic || !slices.Equal(order, want) {
+		t.Errorf("order = %v, cyclic = %t; want %v, true", order, cyclic, want)
+	}
+}

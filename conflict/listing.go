@@ -114,8 +114,8 @@ type sorter struct {
 
 func newSorter(n int) *sorter { return &sorter{listed: make([]bool, n)} }
 
-// sort returns the order. blocker returns a number that is not listed and must precede i, or -1. choose picks the member
-// of a cycle that is listed without waiting.
+// sort returns the order. blocker returns a number that is not listed and must precede i, or -1. choose gets a
+// cycle, and picks the number that is listed without waiting.
 func (s *sorter) sort(blocker func(i int) int, choose func(cycle []int) int) []int {
 	n := len(s.listed)
 	order := make([]int, 0, n)
