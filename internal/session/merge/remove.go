@@ -376,7 +376,9 @@ func (a *applier) reduceOnArrival(known []session.KeyedCommand) error {
 		return err
 	}
 	a.Op = new(session.Reduced(*op, fate))
-	if m.HasHoles { // its message may only be missing
+	_, edits := op.Body.(session.Edit)
+	_, completes := op.Body.(session.Complete)
+	if m.HasHoles && (edits && fate == session.Removed || completes) { // its message or claim may only be missing
 		return nil
 	}
 	return a.noteScrub(a.slot, a.slot)

@@ -90,6 +90,30 @@ func TestWriteAfterAReleaseIsShownEverywhere(t *testing.T) {
 	wantShown(core, "answer thanks", 1, 0)
 }
 
+func TestLateRetryOfAClearedMessageLeavesTheDiskOfASessionWithAGap(t *testing.T) {
+	t.Parallel()
+	core, asker, late := syncfixture.NewPeer(t, "core"), syncfixture.NewPeer(t, "asker"), syncfixture.NewPeer(t, "late")
+	core.Must("s", session.OpenSession{})
+	asker.TakeAll(core)
+	asker.Must("s", syncfixture.Say("question")) // never reaches the core
+	late.TakeAll(asker)
+	secret := session.Command{Session: "s", Key: "k", Do: syncfixture.Say("secret")}
+	late.WallTime += 1000 // so that the core applies the retry after the clearing
+	for _, p := range []*syncfixture.Peer{core, late} {
+		if _, err := p.Write(secret); err != nil {
+			t.Fatal(err)
+		}
+	}
+	core.Must("s", session.ClearSession{})
+	core.MustIngest(late.All(late.Feed())...)
+	release(core, "s")
+	runFor(core, 0, true)
+	wantShown(core, "", 1, 0)
+	if keys, _ := core.RecordsWith("secret"); len(keys) > 0 {
+		t.Errorf("the cleared message is still in %q", keys)
+	}
+}
+
 func TestSessionWithALostOpening(t *testing.T) {
 	t.Parallel()
 	one, two, core := syncfixture.NewPeer(t, "one"), syncfixture.NewPeer(t, "two"), syncfixture.NewPeer(t, "core")
