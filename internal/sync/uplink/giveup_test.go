@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/retention"
 	"github.com/causeway-sync/causeway/internal/session/views"
@@ -284,6 +285,52 @@ func TestGiveUpOfAnOpening(t *testing.T) {
 	core.seek(neighbour)
 	edge.seek(core)
 	agree(t, "a", neighbour, edge, core)
+}
+
+// A new opening takes the place of a lost one. An erasure by label covers it if it covered the lost one, and never otherwise.
+func TestGiveUpOfAnOpeningKeepsItsPlaceAmongErasures(t *testing.T) {
+	t.Parallel()
+	const requested = 1_000_000
+	for name, c := range map[string]struct {
+		opened replica.Now
+		first  bool // the session is opened before the request
+	}{
+		"before the request":                    {replica.Now{Wall: requested - 5000, Trust: clocksync.Synced}, true},
+		"after the request":                     {replica.Now{Wall: requested - 400, Trust: clocksync.Synced}, false},
+		"after the request, with a wrong clock": {replica.Now{Wall: requested - 5000}, false},
+	} {
+		edge, core := newLoser(t, "edge-1"), newLoser(t, "core-1")
+		write := func(l *loser, now replica.Now, id string, do session.Action) {
+			l.MustUpdate(func(tx session.Tx) error {
+				_, err := l.Rep.Write(tx, now, session.Command{Space: syncfixture.Space, Session: id, Do: do})
+				return err
+			})
+		}
+		open := session.OpenSession{Labels: map[string]string{"user": "ann"}}
+		if c.first {
+			write(edge, c.opened, "s", open)
+		}
+		write(core, replica.Now{Wall: requested, Trust: clocksync.Synced}, session.ErasureSession, session.EraseLabel{Label: "user=ann"})
+		edge.WallTime = c.opened.Wall
+		edge.take(core)
+		if !c.first {
+			write(edge, c.opened, "s", open)
+		}
+		edge.WallTime += 600_000
+		edge.lose(edge.feed(), 1)
+		core.take(edge)
+		core.read(func(r session.Reader) error {
+			m, err := session.HeadAt(r, syncfixture.Space, "s")
+			if err != nil {
+				return err
+			}
+			due, err := m.AnyErasureDue(r, syncfixture.Space, "s")
+			if erased := due != nil; erased != c.first {
+				t.Errorf("opened %s: the session is to be erased: %v, want %v", name, erased, c.first)
+			}
+			return err
+		})
+	}
 }
 
 // TestGiveUpBesideOtherDamage: a damaged idempotency key hides neither the session nor that the lost op opened it.
