@@ -370,6 +370,7 @@ func (w *world) forged(answer []byte) []byte {
 			return answer
 		}
 	}
+	w.calm.since = max(w.calm.since, w.now) // a forged answer is a fault: it can put a repair off until the next round
 	put.Content = clients.Quoted("forged")
 	op.Body = put
 	b, err := op.Append(nil)
