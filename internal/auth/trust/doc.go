@@ -9,7 +9,7 @@
 //
 // An edge of a founded cluster may publish only to cw.via.CORE.NODE.SUBJECT. The core node that it is connected to
 // judges what it says ([Identity.Pass]) and passes it on to SUBJECT. Behind that prefix cw.last asks for the last message
-// of a feed's subject, cw.news for records of core nodes and revocations. An edge may subscribe to cw.dlv.NODE,
+// of a feed's subject, without its ops, and cw.news for records of core nodes and revocations. An edge may subscribe to cw.dlv.NODE,
 // cw.rcpt.NODE, _INBOX.NODE.>, cw.news, and in its spaces to cw.sig and cw.have.SPACE. What is refused is dropped and
 // counted; an Attach is answered with code 8, a frame with 403.
 //

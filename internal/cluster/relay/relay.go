@@ -65,6 +65,9 @@ var slowQuestions = []string{trust.NewsSubject, trust.WebSubject, trust.RevokeSu
 // through, until ctx ends.
 func (r *Relay) Run(ctx context.Context) error {
 	r.abandon = map[string]trust.Message{}
+	if err := r.listenForLastFrames(); err != nil {
+		return err
+	}
 	for _, subject := range slowQuestions {
 		if err := r.listen(trust.ViaAny(r.Own.Who.Name, subject), nil); err != nil {
 			return err
@@ -150,6 +153,9 @@ func (r *Relay) pass(name, subject string, m *nats.Msg) error {
 		return errors.Join(err, r.refuse(who, asked, err))
 	}
 	auditCarried(r.Audit, name, out, r.Bus.Partitions())
+	if subject == trust.LastSubject && out.Reply != "" {
+		out.Reply = r.lastFramePrefix() + out.Reply
+	}
 	return r.forward(name, out)
 }
 
