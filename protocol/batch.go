@@ -32,9 +32,8 @@ func (e *Edge) mayBatch(at Instant, f *upFeed) bool {
 	case last != nil && last.phase == publishing && last.frames > 1:
 		return false
 	}
-	// The stores must have all but the feed's last publication. A backlog that outran them would only wait in the stream,
-	// and the fresh writes of other edges would wait behind it.
-	return f.head.Seq > f.next && max(f.released, f.stored)+1 >= f.flight
+	// The stores must keep up, and have all but the feed's last publication; see [storePace].
+	return f.head.Seq > f.next && f.storePace.frameOps == 0 && f.atStores()+1 >= f.flight
 }
 
 // planFrames sets how many frames the publication that begins now may have.

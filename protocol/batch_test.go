@@ -61,24 +61,25 @@ func (r *backlogRun) receipt(f Feed, n vclock.Seq) {
 	r.step(Received{Message: Receipts{[]Receipt{{f, backlogHead(n), "core-1", "i"}}}})
 }
 
+// lastOf returns the last op of a publication whose frames are full.
+func lastOf(p Publish) vclock.Seq { return p.From + vclock.Seq(p.MaxFrames*p.MaxOps) - 1 }
+
 // answer acknowledges a feed's publication after took, and returns how many frames the publication had.
 func (r *backlogRun) answer(f Feed, took time.Duration) int {
 	r.t.Helper()
 	p := r.open[f]
 	r.at = r.at.Later(took)
-	r.step(Published{Feed: f, Attempt: p.Attempt, Head: backlogHead(p.From + vclock.Seq(p.MaxFrames*p.MaxOps) - 1), StreamSeq: p.Attempt})
+	r.step(Published{Feed: f, Attempt: p.Attempt, Head: backlogHead(lastOf(p)), StreamSeq: p.Attempt})
 	return p.MaxFrames
 }
 
-// upload answers n publications on a line, with a store that is one publication behind the stream.
+// upload answers n publications on a line. The store's receipt for each comes right behind the answer.
 func (r *backlogRun) upload(f Feed, n int, trip, perFrame time.Duration) (frames []int) {
 	r.t.Helper()
 	for range n {
 		p := r.open[f]
-		if p.From > 1 {
-			r.receipt(f, p.From-1)
-		}
 		frames = append(frames, r.answer(f, trip+time.Duration(p.MaxFrames)*perFrame))
+		r.receipt(f, lastOf(p))
 	}
 	return frames
 }
@@ -153,10 +154,70 @@ func TestBatchesWaitForTheStores(t *testing.T) {
 	r := startBacklog(t, true, "s1")
 	f := r.feed("s1")
 	r.upload(f, 5, time.Millisecond, 0)
-	got := []int{r.answer(f, time.Millisecond), r.answer(f, time.Millisecond), r.answer(f, time.Millisecond)} // without receipts
-	got = append(got, r.upload(f, 2, time.Millisecond, 0)...)
-	if want := []int{16, 1, 1, 1, 16}; !slices.Equal(got, want) {
-		t.Errorf("publications of %v frames, want %v", got, want)
+	first := r.open[f]
+	r.answer(f, time.Millisecond)
+	second := r.open[f]
+	r.answer(f, time.Millisecond)
+	if second.From != lastOf(first)+1 || r.open[f].Attempt != second.Attempt {
+		t.Fatalf("without receipts %+v, %+v and %+v go up, want two batches", first, second, r.open[f])
+	}
+	r.receipt(f, lastOf(first))
+	if p := r.open[f]; p.From != lastOf(second)+1 || p.MaxFrames != MaxBatchFrames {
+		t.Errorf("after the receipt %+v goes up, want the next batch", p)
+	}
+}
+
+// While the stores are far behind the stream, as when hundreds of edges return, a backlog waits and its frames shrink.
+func TestBacklogFollowsTheStores(t *testing.T) {
+	t.Parallel()
+	r := startBacklog(t, true, "s1")
+	f := r.feed("s1")
+	var sizes []int
+	for _, lag := range []time.Duration{2 * time.Second, 8 * time.Second, time.Second, 0, 0, 0, 0, 0, 0} {
+		p := r.open[f]
+		r.answer(f, time.Millisecond)
+		if next := r.open[f]; p.MaxFrames == 1 && next.Attempt != p.Attempt {
+			t.Fatalf("%+v goes up before a store has %+v", next, p)
+		}
+		r.at = r.at.Later(lag)
+		r.receipt(f, lastOf(p))
+		sizes = append(sizes, r.open[f].MaxFrames*r.open[f].MaxOps)
+	}
+	if want := []int{64, 16, 16, 32, 64, 128, 512, 1024, 2048}; !slices.Equal(sizes, want) {
+		t.Errorf("publications of %v ops, want %v", sizes, want)
+	}
+}
+
+func TestBacklogBeginsSmallOnANewLink(t *testing.T) {
+	t.Parallel()
+	r := startBacklog(t, true)
+	r.e.frame = FirstFrameBytes
+	long, short := r.feed("long"), r.feed("short")
+	r.step(Persisted{Feed: long, Head: backlogHead(1 << 20)})
+	r.step(Persisted{Feed: short, Head: backlogHead(MaxFrameOps)})
+	if got := r.open[short].MaxOps; got != MaxFrameOps {
+		t.Errorf("a backlog that fits into a frame begins with %d ops, want all", got)
+	}
+	var sizes []int
+	for range 5 {
+		sizes = append(sizes, r.open[long].MaxFrames*r.open[long].MaxOps)
+		r.upload(long, 1, time.Millisecond, 0)
+	}
+	if want := []int{32, 64, 128, 512, 1024}; !slices.Equal(sizes, want) {
+		t.Errorf("publications of %v ops, want %v", sizes, want)
+	}
+}
+
+func TestBacklogGoesOnWithoutReceipts(t *testing.T) {
+	t.Parallel()
+	r := startBacklog(t, true, "s1")
+	f := r.feed("s1")
+	first := r.open[f]
+	r.answer(f, time.Millisecond)
+	r.at = r.at.Later(storePatience)
+	r.step(Wake{})
+	if p := r.open[f]; p.From != lastOf(first)+1 {
+		t.Errorf("%+v is the last publication, want the one after %+v", p, first)
 	}
 }
 

@@ -8,7 +8,7 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// pacedEdge runs an edge in virtual time. Its stream acknowledges each frame after a round trip.
+// pacedEdge runs an edge in virtual time. Its stream acknowledges each frame after a round trip, and so does a store.
 type pacedEdge struct {
 	*Edge
 	t           *testing.T
@@ -44,7 +44,9 @@ func (p *pacedEdge) pass(d time.Duration) {
 		p.at = p.at.Later(50 * time.Microsecond)
 		if p.ackAt != 0 && p.at >= p.ackAt {
 			p.acked, p.ackAt = p.ack.Head.Seq, 0
+			stored := Receipt{feedA, p.ack.Head, "core-1", "i"}
 			p.step(p.ack)
+			p.step(Received{Message: Receipts{[]Receipt{stored}}})
 		}
 		if p.timer != 0 && p.at >= p.timer {
 			p.step(Wake{})

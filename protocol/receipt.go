@@ -189,6 +189,9 @@ func (e *Edge) settle(at Instant, f *upFeed, c claim, ours Chain, out *EdgeOutpu
 			f.stored = max(f.stored, c.Seq)
 		}
 	}
+	if f.storePace.awaited != 0 && f.atStores() >= f.storePace.awaited {
+		f.endStoreWait(at)
+	}
 	switch c.kind {
 	case held:
 		if f.own && e.stores[c.store] != nil && e.stores[c.store].incarnation == c.incarnation {

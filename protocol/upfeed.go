@@ -56,6 +56,7 @@ type upFeed struct {
 	doubts   int    // times that the stores were asked about another chain in the stream
 
 	batchFrames int // of the next batch; below 2: the feed sends single frames
+	storePace   storePace
 
 	marks  []Head  // chains of ours at numbers, ascending
 	claims []claim // chains of others that wait for ours
@@ -132,7 +133,7 @@ func (f *upFeed) holdUp(waiting *upFeed) {
 }
 
 // due returns when the next attempt may begin.
-func (f *upFeed) due() Instant { return max(f.hold, f.pace.next()) }
+func (f *upFeed) due() Instant { return max(f.hold, f.pace.next(), f.storesDue()) }
 
 func (f *upFeed) mustHold() {
 	if f.released > f.head.Seq || f.next == 0 || f.next > f.head.Seq+1 ||
@@ -146,7 +147,7 @@ func (f *upFeed) mustHold() {
 func (f *upFeed) forget() {
 	f.phase, f.expected, f.hold, f.failures, f.asked, f.doubts = idle, false, 0, 0, 0, 0
 	f.upheld, f.overdue, f.ended, f.behind, f.dropped = 0, 0, 0, FeedSeq{}, 0
-	f.batchFrames = 0
+	f.batchFrames, f.storePace = 0, storePace{}
 }
 
 func (f *upFeed) mark(h Head, l *limits.Set) {
