@@ -1,5 +1,5 @@
 // Command fleet is the long stage of that name: a core of three serves a chain of shops through rollouts, an erasure,
-// revocations, restarts, a crash, a new disk and a restore, and loses no write.
+// revocations, restarts, a crash, a new disk, a restore and an outage, and loses no write.
 // README.md describes the steps and the report.
 //
 // The core nodes, head office and three shops are processes of the binary under test. The other shops are light edges in

@@ -25,8 +25,8 @@ type options struct {
 }
 
 // maxFeeds stays below the number of feeds at which a space gets a checkpoint, which a light edge cannot take.
-// The steps add up to four feeds to a space.
-const maxFeeds = 27
+// The steps add up to five feeds to a space.
+const maxFeeds = 26
 
 // minShops is enough for a trial at a tenth of the shops, and for one refusal that takes no version back.
 const minShops = 12

@@ -143,7 +143,7 @@ func (s *stage) wakeLights(awake *light.Edge) error {
 			if shop == awake {
 				continue
 			}
-			s.lights[i], err = shop.Restart()
+			s.lights[i], err = shop.Restart(0)
 			if err != nil {
 				return err
 			}

@@ -33,6 +33,7 @@ func (s *stage) steps() []step {
 		{"kill all", s.killAll},
 		{"new disk", s.newDisk},
 		{"restore", s.restore},
+		{"outage", s.outage},
 		{"overview", s.overview},
 	}
 }

@@ -223,6 +223,16 @@ func (f *freshMessages) allArrived(context.Context) error {
 	return nil
 }
 
+// slowest returns the longest time since the last call of [freshMessages.take].
+func (f *freshMessages) slowest() (longest time.Duration) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	for _, took := range f.took {
+		longest = max(longest, took)
+	}
+	return longest
+}
+
 // take returns the times since the last call, in ascending order.
 func (f *freshMessages) take() []time.Duration {
 	f.mu.Lock()

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/cluster/link"
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/liveness"
 	"github.com/causeway-sync/causeway/internal/sync/uplink"
 	"github.com/causeway-sync/causeway/protocol"
@@ -121,7 +122,8 @@ func (d *driver) chainAt(id protocol.Feed, n vclock.Seq) (protocol.ChainAt, erro
 	return d.edge.chainAt(id, n), nil
 }
 
-func (d *driver) frame(p protocol.Publish) (protocol.Frame, error) {
+// readFrame returns the first frame of p. The shop's ops are in memory, so it needs no reader.
+func (d *driver) readFrame(_ session.Reader, p protocol.Publish) (*protocol.Frame, error) {
 	if p.Space == FleetSpace {
 		return d.edge.fleet.frame(p, d.edge.records.voucherSigners())
 	}
@@ -245,7 +247,7 @@ func (d *driver) publish(ctx context.Context, p protocol.Publish) error {
 		d.waiting = append(d.waiting, uplink.Failed(p.Feed, p.Attempt, protocol.Unknown))
 		return nil
 	}
-	frame, err := d.frame(p)
+	pub, err := uplink.ReadPublication(nil, p, protocol.Plain, d.readFrame)
 	if err != nil {
 		in, early := uplink.NotPublished(p, err)
 		if !early {
@@ -254,33 +256,34 @@ func (d *driver) publish(ctx context.Context, p protocol.Publish) error {
 		d.waiting = append(d.waiting, in)
 		return nil
 	}
-	data, err := protocol.AppendMessage(nil, protocol.Upload{Frame: frame})
-	if err != nil {
-		return fmt.Errorf("encode a frame of %s: %w", p.Origin, err)
-	}
-	d.count(frame)
-	subject, id := protocol.OpSubject(p.Feed, d.partitions), protocol.MsgID(&frame, p.Nonce)
+	d.count(pub.Frames)
+	subject, id := protocol.OpSubject(p.Feed, d.partitions), protocol.MsgID(pub.Last(), p.Nonce)
 	if p.Packer != "" {
 		subject, id = protocol.PackSubject(p.Packer), ""
 	}
 	d.call(ctx, func(ctx context.Context) protocol.EdgeInput {
-		seq, _, err := d.edge.link.PublishFrames(ctx, subject, [][]byte{data}, id, p.Expect)
+		seq, _, err := d.edge.link.PublishFrames(ctx, subject, pub.Data, id, p.Expect)
 		if err != nil {
 			return uplink.Failed(p.Feed, p.Attempt, link.Classify(err))
 		}
-		return uplink.PublishedOf(p, &frame, seq)
+		return uplink.PublishedOf(p, pub.Last(), seq)
 	})
 	return nil
 }
 
 // count adds an upload to the [Counts].
-func (d *driver) count(frame protocol.Frame) {
+func (d *driver) count(frames []*protocol.Frame) {
 	counts := d.edge.counts
-	counts.Uploaded.Add(int64(len(frame.Entries)))
-	for i, entry := range frame.Entries {
-		if frame.From+vclock.Seq(i) <= d.edge.confirmed[frame.Feed] {
-			counts.Again.Add(1)
-			counts.AgainBytes.Add(int64(len(entry.Bytes)))
+	if len(frames) > 1 {
+		counts.Batches.Add(1)
+	}
+	for _, frame := range frames {
+		counts.Uploaded.Add(int64(len(frame.Entries)))
+		for i, entry := range frame.Entries {
+			if frame.From+vclock.Seq(i) <= d.edge.confirmed[frame.Feed] {
+				counts.Again.Add(1)
+				counts.AgainBytes.Add(int64(len(entry.Bytes)))
+			}
 		}
 	}
 }

@@ -39,6 +39,8 @@ type Config struct {
 // Counts adds up what shops have moved.
 type Counts struct {
 	Uploaded atomic.Int64
+	// Batches are the uploads with several frames.
+	Batches atomic.Int64
 	// Again and AgainBytes are the part of the uploads for which enough core nodes had given a receipt before.
 	Again, AgainBytes atomic.Int64
 	// Delivered are ops that the core has sent to a shop which held them already.
@@ -91,13 +93,14 @@ func New(cfg Config) (*Edge, error) {
 			return nil, err
 		}
 	}
-	return start(cfg, d)
+	return start(cfg, d, 0)
 }
 
-// Restart waits until [Edge.Run] has returned, and returns the shop after its next start.
-func (e *Edge) Restart() (*Edge, error) {
+// Restart waits until [Edge.Run] has returned, and returns the shop after its next start. The shop writes
+// backlog messages before it reaches the core.
+func (e *Edge) Restart(backlog int) (*Edge, error) {
 	<-e.stopped
-	next, err := start(e.cfg, e.disk)
+	next, err := start(e.cfg, e.disk, backlog)
 	if err != nil {
 		return nil, err
 	}
@@ -105,8 +108,8 @@ func (e *Edge) Restart() (*Edge, error) {
 	return next, nil
 }
 
-// start makes a shop with what it has kept, and a new origin.
-func start(cfg Config, d disk) (*Edge, error) {
+// start makes a shop with what it has kept, a new origin, and backlog more messages.
+func start(cfg Config, d disk, backlog int) (*Edge, error) {
 	e := &Edge{disk: d, cfg: cfg, name: cfg.Own.Who.Name, counts: cfg.Counts,
 		inputs: make(chan protocol.EdgeInput, 64), ended: make(chan struct{}), stopped: make(chan struct{}), reportDue: lifecycle.NewBell(),
 		trouble: trouble{off: make(chan struct{})}}
@@ -116,6 +119,11 @@ func start(cfg Config, d disk) (*Edge, error) {
 	mc.Spaces, mc.Packs = []string{FleetSpace, cfg.Space}, true
 	if err := e.begin(mc.Origin); err != nil {
 		return nil, err
+	}
+	for range backlog {
+		if _, err := e.say(Text()); err != nil {
+			return nil, err
+		}
 	}
 	var held []protocol.EdgeInput
 	for _, head := range append(e.persisted(), e.fleet.persisted()...) {

@@ -124,7 +124,7 @@ func (c *fleetCopy) chainAt(id protocol.Feed, n vclock.Seq) (protocol.ChainAt, e
 }
 
 // frame returns the frame with which the shop gives ops back to a restored core.
-func (c *fleetCopy) frame(p protocol.Publish, signers []protocol.SignerID) (frame protocol.Frame, err error) {
+func (c *fleetCopy) frame(p protocol.Publish, signers []protocol.SignerID) (frame *protocol.Frame, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	err = c.store.View(func(r session.Reader) error {
@@ -135,10 +135,7 @@ func (c *fleetCopy) frame(p protocol.Publish, signers []protocol.SignerID) (fram
 		if f == nil {
 			return fmt.Errorf("the machine asks for op %d of %s in %s, which is not held", p.From, p.Origin, FleetSpace)
 		}
-		f, err = replica.WithVoucher(r, f, p.From, signers)
-		if err == nil {
-			frame = *f
-		}
+		frame, err = replica.WithVoucher(r, f, p.From, signers)
 		return err
 	})
 	return frame, err

@@ -174,12 +174,12 @@ func (h *History) chainAt(id protocol.Feed, n vclock.Seq) protocol.ChainAt {
 }
 
 // frame returns the frame that the machine asks for, as [replica.PublishFrame] does from a store.
-func (h *History) frame(p protocol.Publish) (protocol.Frame, error) {
+func (h *History) frame(p protocol.Publish) (*protocol.Frame, error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	f := h.find(p.Feed, p.From)
 	if f == nil {
-		return protocol.Frame{}, fmt.Errorf("the machine asks for op %d of %s, which was never written", p.From, p.Origin)
+		return nil, fmt.Errorf("the machine asks for op %d of %s, which was never written", p.From, p.Origin)
 	}
 	var ops [][]byte
 	size := 0
@@ -187,14 +187,14 @@ func (h *History) frame(p protocol.Publish) (protocol.Frame, error) {
 		size += len(f.ops[i])
 		behind, waits := waitsFor(f.deps[i], p.Unsettled)
 		if len(ops) == 0 && waits {
-			return protocol.Frame{}, &replica.EarlyError{Feed: p.Feed, Behind: behind}
+			return nil, &replica.EarlyError{Feed: p.Feed, Behind: behind}
 		}
 		if len(ops) > 0 && (waits || len(ops) >= p.MaxOps || size > p.MaxBytes) {
 			break
 		}
 		ops = append(ops, f.ops[i])
 	}
-	return protocol.NewFrame(p.Feed, f.headAt(p.From-1), ops), nil
+	return new(protocol.NewFrame(p.Feed, f.headAt(p.From-1), ops)), nil
 }
 
 // waitsFor returns a dependency that no core store is known to have yet, if there is one.
