@@ -32,11 +32,11 @@ def run(*command: str | Path, stdin: str = "") -> str:
     return done.stdout.strip()
 
 
-def until(condition: Callable[[], object], seconds: float = PATIENCE) -> bool:
+def until(condition: Callable[[], object], seconds: float = PATIENCE, pause: float = 0.25) -> bool:
     """Waits for a condition, and says whether it came true in time."""
     deadline = time.monotonic() + seconds
     while not condition():
         if time.monotonic() > deadline:
             return False
-        time.sleep(0.25)
+        time.sleep(pause)
     return True

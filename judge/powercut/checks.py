@@ -1,5 +1,6 @@
 """What must hold after a cut."""
 
+import time
 from collections import Counter
 from collections.abc import Callable
 from dataclasses import dataclass
@@ -9,6 +10,8 @@ from judge.powercut.ledger import Fact, Ledger, digest, fingerprint, marker
 from judge.powercut.nodes import SESSIONS, HarmError, Node, start
 from judge.stored import files_with
 from judge.system import PATIENCE, CommandError, NoVerdictError, run, until
+
+INSPECTION = 33  # seconds; a core node first looks for holes in its streams 30 s after its start
 
 
 def hides(node: Node, session: str) -> bool:
@@ -65,13 +68,14 @@ class Aftermath:
         if not until(holds, seconds):
             raise HarmError(found)
 
-    def nodes_go_on(self) -> None:
+    def nodes_go_on(self, idle: float = 0) -> None:
         start(self.nodes, self.binary, self.ledger.keys(self.moment))
         lag = PATIENCE if len(self.nodes) > 1 else 0  # a single node has nobody to catch up with
         erased = [session for session, moment in self.ledger.erased.items() if moment <= self.moment]
         doomed = [session for session, moment in self.ledger.doomed.items() if moment <= self.moment]
         due = [fact for fact in self.ledger.facts if fact.moment <= self.moment and fact.session not in doomed]
         self.expect_no(lambda node: shown_again(node, erased) or losses(node, due), lag)
+        time.sleep(idle)
 
         for node in self.nodes:
             session = f"after-{node.name}"
@@ -91,6 +95,10 @@ class Aftermath:
         self.nodes[0].write("DELETE", f"{SESSIONS}/{erased[-1]}")
         self.expect_no(lambda node: shown_again(node, erased) or remains(node, erased), PATIENCE)
         self.expect_no(lambda node: losses(node, [fact for fact in due if fact.session not in erased]), lag)
+
+    def core_inspects_streams(self) -> None:
+        """Lets the node find a hole before the next erasure empties the streams."""
+        self.nodes_go_on(idle=INSPECTION)
 
     def outputs_are_whole(self) -> None:
         for output in self.ledger.outputs:

@@ -3,17 +3,23 @@
 import base64
 import random
 import signal
+from collections.abc import Iterator
+from contextlib import contextmanager
 from dataclasses import dataclass, field
 from pathlib import Path
 
+from judge.cluster import API_PORT, NATS_PORT
+from judge.powercut.aims import split_batches
 from judge.powercut.disk import Disk
 from judge.powercut.ledger import Fact, Ledger, Output, digest, fingerprint, marker
-from judge.powercut.nodes import SESSIONS, HarmError, Node, start, stop
+from judge.powercut.nodes import SESSIONS, HarmError, Node, group, start, stop
 from judge.system import NoVerdictError, run, until
 
 LIVE_SESSIONS = 12
 SIZES = (40, 600, 5000, 30_000)  # of messages that lie in the tables or in the value log
 LARGE = 300_000  # a value of this size is stored as a file
+BACKLOG_SESSIONS = 100  # of about 120 kB each
+BACKLOGS_MAX = 8
 
 
 @dataclass
@@ -140,6 +146,45 @@ class Life:
             run(self.binary, "cluster", "found", "acme", "--data", node.data, "--name", node.name)
         self.start()
         self.fill()
+
+    def found_cluster(self) -> None:
+        """With TLS the stream's acknowledgement alone gives an edge's write level core."""
+        (core,) = self.nodes
+        run(self.binary, "cluster", "found", "acme", "--data", core.data, "--name", core.name)
+        self.start()
+
+    def upload_backlogs(self) -> None:
+        """An edge on another disk uploads backlogs, until a batch lies in two files of the stream."""
+        (core,), began = self.nodes, self.disk.now()
+        invitation = run(self.binary, "cluster", "invite", "edge-1", "--data", core.data)
+        run(self.binary, "cluster", "join", invitation, "--data", self.disk.home / "edge-1")
+        for number in range(BACKLOGS_MAX):
+            self.upload_backlog([f"b{number}-{i}" for i in range(BACKLOG_SESSIONS)])
+            if split_batches(self.disk, began, self.disk.now()):
+                return
+        raise NoVerdictError("no batch of the edge lies in two files of the stream")
+
+    def upload_backlog(self, sessions: list[str]) -> None:
+        """The edge writes the sessions without a core, and then starts with one."""
+        backlog = {name: [self.text(name, 30_000) for _ in range(self.rng.randint(1, 7))] for name in sessions}
+        with self.edge("") as edge:
+            for name, texts in backlog.items():
+                edge.write("POST", SESSIONS, {"id": name})
+                edge.say(name, texts)
+        with self.edge(f"nats://127.0.0.1:{NATS_PORT}") as edge:
+            for name, texts in backlog.items():
+                edge.await_core(name)
+                moment = self.disk.now()
+                self.ledger.facts += [Fact(moment, name, digest(text)) for text in texts]
+
+    @contextmanager
+    def edge(self, core_url: str) -> Iterator[Node]:
+        """Runs an edge on another disk."""
+        flags = "--api", f"127.0.0.1:{API_PORT + 1}", "--core", core_url
+        with group("edge", 1, self.disk.home, self.disk.home, *flags) as (edge,):
+            edge.api = API_PORT + 1
+            start([edge], self.binary, [])
+            yield edge
 
     def command(self, output: Path, *words: str | Path) -> None:
         run(self.binary, *words)

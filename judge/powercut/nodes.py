@@ -83,6 +83,16 @@ class Node(Client):
         messages = [{"role": "user", "content": text} for text in texts]
         self.write("POST", f"{SESSIONS}/{session}/messages", {"messages": messages})
 
+    def await_core(self, session: str) -> None:
+        """Returns as soon as the node shows the last message of a session at level core."""
+
+        def at_core() -> bool:
+            (last,) = self.must("GET", f"{SESSIONS}/{session}/messages?tail=true&limit=1")["messages"]
+            return bool(last["durability"] == "core")
+
+        if not until(at_core, pause=0.002):
+            raise HarmError(f"the session {session} does not reach level core at {self.name}: {self.modes()}")
+
     def said(self, session: str) -> Iterator[str]:
         after = ""
         while True:
@@ -112,9 +122,11 @@ def stop(nodes: list[Node], how: signal.Signals) -> None:
 
 
 @contextmanager
-def group(role: str, count: int, data: Path, logs: Path) -> Iterator[list[Node]]:
+def group(role: str, count: int, data: Path, logs: Path, *flags: str) -> Iterator[list[Node]]:
     """Nodes that do not run yet, and that are killed at the end."""
     nodes = [Node(role, index, count, data, logs) for index in range(count)]
+    for node in nodes:
+        node.flags += flags
     try:
         yield nodes
     finally:

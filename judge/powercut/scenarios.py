@@ -4,12 +4,15 @@ import itertools
 import random
 from collections import Counter
 from collections.abc import Callable
+from contextlib import AbstractContextManager
 from dataclasses import dataclass
+from pathlib import Path
 
-from judge.powercut.aims import last_flushes, moves
+from judge.powercut.aims import last_flushes, moves, split_batches
 from judge.powercut.checks import Aftermath
 from judge.powercut.disk import Disk
 from judge.powercut.life import Life
+from judge.powercut.nodes import Node, group
 
 
 @dataclass(frozen=True)
@@ -27,6 +30,10 @@ class Scenario:
     count: int = 1  # of nodes
     prepare: Callable[[Life], None] | None = None  # has no cuts
     check: Callable[[Aftermath], None] = Aftermath.nodes_go_on
+    flags: tuple[str, ...] = ()  # of each node
+
+    def group(self, data: Path, logs: Path) -> AbstractContextManager[list[Node]]:
+        return group(self.role, self.count, data, logs, *self.flags)
 
 
 PLAIN = (
@@ -46,11 +53,16 @@ OUTPUTS = (
     Phase("keys", lambda life: life.save("core.keys", "cluster", "keys"), weight=0),
 )
 RESTORE = (Phase("restore", Life.restore, weight=3, aim=last_flushes), Phase("restored", lambda life: None, weight=0))
+BACKLOG = (Phase("backlog", Life.upload_backlogs, weight=4, aim=split_batches),)
+SMALL_STREAMS = ("--stream-bytes", "128MiB")  # their files then have 4 MiB, and not 8
 
 SCENARIOS = {
     "edge": Scenario("edge", PLAIN + ENCRYPTED),
     "core": Scenario("core", PLAIN + ENCRYPTED),
     "three-cores": Scenario("core", PLAIN, count=3),
+    "core-of-edge": Scenario(
+        "core", BACKLOG, prepare=Life.found_cluster, check=Aftermath.core_inspects_streams, flags=SMALL_STREAMS
+    ),
     "upgrade-edge": Scenario("edge", UPGRADE, prepare=Life.old_release),
     "upgrade-core": Scenario("core", UPGRADE, prepare=Life.old_release),
     "outputs": Scenario("core", OUTPUTS, prepare=Life.elsewhere, check=Aftermath.outputs_are_whole),

@@ -13,7 +13,7 @@ from judge.powercut.checks import Aftermath, alarms
 from judge.powercut.disk import Disk, blocks_of
 from judge.powercut.ledger import Ledger
 from judge.powercut.life import Life
-from judge.powercut.nodes import HarmError, group
+from judge.powercut.nodes import HarmError
 from judge.powercut.scenarios import SCENARIOS
 
 
@@ -41,7 +41,7 @@ class Trial:
         """Runs a scenario up to the last phase that has cuts."""
         scenario, disk = SCENARIOS[name], Disk(self.home / name)
         try:
-            with disk.recording(), group(scenario.role, scenario.count, disk.path, disk.home) as nodes:
+            with disk.recording(), scenario.group(disk.path, disk.home) as nodes:
                 life = Life(disk, nodes, self.binary, self.old, random.Random(f"{self.seed} {name}"))
                 if scenario.prepare:
                     scenario.prepare(life)
@@ -80,7 +80,7 @@ class Trial:
         with tempfile.TemporaryDirectory(dir=self.home) as folder:
             work = Path(folder)
             disk.rebuild(work / "disk.img", cut.moment, cut.tear, cut.seed)
-            with disk.mounted(work / "disk.img"), group(scenario.role, scenario.count, disk.path, work) as nodes:
+            with disk.mounted(work / "disk.img"), scenario.group(disk.path, work) as nodes:
                 try:
                     scenario.check(Aftermath(nodes, self.binary, ledger, cut.moment))
                 except HarmError as error:
