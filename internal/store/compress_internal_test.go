@@ -4,7 +4,11 @@ import (
 	"bytes"
 	"encoding/binary"
 	"errors"
+	"fmt"
 	"hash/crc32"
+	"os"
+	"os/exec"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -13,6 +17,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/keyring"
 	"github.com/causeway-sync/causeway/internal/store/kv"
+	"github.com/causeway-sync/causeway/internal/testing/need"
 	"github.com/causeway-sync/causeway/internal/testing/storetest"
 )
 
@@ -88,6 +93,39 @@ func TestHuffmanFormat(t *testing.T) {
 	}
 	if got := crc32.ChecksumIEEE(kv.AppendHuffman(nil, all)); got != 0x5bb41cde {
 		t.Errorf("the code of all bytes has the checksum %#x", got)
+	}
+}
+
+// The judge searches a node's files for erased text with a decoder of its own. If that fails, it finds nothing.
+func TestJudgeReadsCompressedValues(t *testing.T) {
+	t.Parallel()
+	root, python := need.Repository(t), need.Tool(t, "python3")
+	if _, err := os.ReadFile(filepath.Join(root, "judge", "stored.py")); err != nil { // so that a change ends Go's cached result
+		t.Fatal(err)
+	}
+	const program = "import sys, judge.stored; sys.stdout.buffer.write(judge.stored.readable(sys.stdin.buffer.read()))"
+	c := &codec{}
+	c.use(nil, nil)
+	var values [][]byte
+	var raw []byte
+	for symbol := range 256 { // each byte follows its number, so that two swapped codes show
+		value := append(fmt.Append([]byte(talk), symbol), byte(symbol))
+		values = append(values, value)
+		raw = append(raw, c.seal(nil, []byte("key"), value)...)
+	}
+	if bytes.Contains(raw, []byte("a blue kettle")) {
+		t.Fatal("a value is not in the Huffman code")
+	}
+	cmd := exec.CommandContext(t.Context(), python, "-B", "-c", program)
+	cmd.Dir, cmd.Stdin, cmd.Stderr = root, bytes.NewReader(raw), t.Output()
+	readable, err := cmd.Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, value := range values {
+		if !bytes.Contains(readable, value) {
+			t.Fatalf("the judge does not find the value that ends with %q", value[len(talk):])
+		}
 	}
 }
 
