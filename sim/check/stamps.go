@@ -150,18 +150,31 @@ func (t *stampTable) take(space string, op *Op) {
 			continue
 		}
 		last = w
-		if t.stamps[s] == nil {
-			t.stamps[s] = make([]stamped, len(s.writes))
-		}
-		at, x := op.stamp(), &t.stamps[s][w]
-		if x.ops == 0 || at.compare(x.least) < 0 {
-			x.least = at
-		}
-		if x.ops == 0 || at.compare(x.most) > 0 {
-			x.most = at
-		}
-		x.ops++
+		t.note(s, w, op.stamp())
 	}
+	if kindOf(op.Kind) != replaced {
+		return
+	}
+	for _, r := range s.keyed[op.Key] { // a try whose value was freed still has its key, and may be the one that others saw
+		if r.do == Patch && !r.sole && !r.clashing && r.again == 0 {
+			t.note(s, r.first, op.stamp())
+		}
+	}
+}
+
+// note adds the stamp of one op of a write.
+func (t *stampTable) note(s *session, w int32, at stamp) {
+	if t.stamps[s] == nil {
+		t.stamps[s] = make([]stamped, len(s.writes))
+	}
+	x := &t.stamps[s][w]
+	if x.ops == 0 || at.compare(x.least) < 0 {
+		x.least = at
+	}
+	if x.ops == 0 || at.compare(x.most) > 0 {
+		x.most = at
+	}
+	x.ops++
 }
 
 // timed is a write of a node: begun and over by these moments, with the stamp
