@@ -11,6 +11,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/merge"
+	"github.com/causeway-sync/causeway/internal/session/retention"
 	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -136,6 +137,36 @@ func TestCarriedMessagesKeepTheChangesOfOthers(t *testing.T) {
 		}
 	}
 	if got, want := b.content("s"), c.content("s"); !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+// Two sites have taken one message. The first has redacted and carried it, and its copy is emptied before the second site carries.
+func TestLateRetryOfARedactedMessageIsNotCarried(t *testing.T) {
+	t.Parallel()
+	a, b, c := newOldPeer(t, "a~1"), newOldPeer(t, "b~1"), newOldPeer(t, "c~1")
+	a.must("s", session.OpenSession{}, "")
+	b.pull(a, 100)
+	c.pull(a, 100)
+	a.must("s", session.ClearSession{}, "")
+	c.must("s", say("PIN 4711"), "key")
+	pin := b.must("s", say("PIN 4711"), "key").Ops[0]
+	b.must("s", session.RedactMessage{ID: session.MessageID(&pin)}, "")
+	b.pull(a, 100)
+	b.carry()
+	c.pull(b, 100)
+	target := c.newest("s")
+	if err := c.update(func(tx session.Tx) error {
+		held, err := session.Vector(tx, space, target)
+		if err == nil {
+			_, err = retention.Scrub(tx, space, target, held, 100)
+		}
+		return err
+	}); err != nil {
+		t.Fatal(err)
+	}
+	c.carry()
+	if got, want := c.content("s"), b.content("s"); !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

@@ -378,7 +378,8 @@ func (c *carrying) there(id string, x *session.Put) (same, other bool, err error
 			return false, false, err
 		}
 		put, ok := op.Body.(session.Put)
-		if ok && put.Role == x.Role && (transfer.SameJSON(put.Content, x.Content) || op.Imported && string(put.Content) == noContent) {
+		redacted := op.Fate == session.Blanked || op.Imported && string(put.Content) == noContent
+		if ok && put.Role == x.Role && (redacted || transfer.SameJSON(put.Content, x.Content)) {
 			return true, false, nil
 		}
 	}
