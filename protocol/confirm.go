@@ -197,6 +197,15 @@ func (e *Edge) confirmAnew(out *EdgeOutput) {
 	}
 }
 
+// postponeConfirmations is called for a receipt of another node's feed, which comes only as an answer. While answers are
+// coming in, no question is repeated: on a thin line the answers to the repeats would crowd out all else. The frequent
+// questions for a waiting client put nothing off.
+func (e *Edge) postponeConfirmations(at Instant) {
+	if c := &e.confirm; len(c.awaited) == 0 {
+		c.next = max(c.next, at.Later(e.confirmEvery()))
+	}
+}
+
 // askConfirmations asks the core stores for their heads of the open feeds, when that is due.
 func (e *Edge) askConfirmations(at Instant, out *EdgeOutput) {
 	c := &e.confirm

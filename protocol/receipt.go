@@ -55,6 +55,9 @@ func (e *Edge) receipts(at Instant, m Receipts, out *EdgeOutput) {
 		if e.stores[r.Store] != nil { // a receipt for any feed shows that a store was replaced
 			e.present(r.Store, r.Incarnation, out)
 		}
+		if r.Origin.Node() != e.cfg.Node {
+			e.postponeConfirmations(at)
+		}
 		f := e.load(r.Feed)
 		if f != nil && r.Store != e.cfg.Node { // our own store is the one that may be damaged
 			f.shown = max(f.shown, r.Seq)
