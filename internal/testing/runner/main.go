@@ -66,17 +66,17 @@ func keepCoreBusy(ctx context.Context) {
 	}
 }
 
-// runPasses runs the foreground passes one after the other, and the background passes beside them.
+// runPasses runs the passes one after the other, except those that run beside them.
 func runPasses(passes []pass, r *report) error {
 	errs := make([]error, len(passes))
 	var wg sync.WaitGroup
 	for i, p := range passes {
-		if p.background {
+		if p.beside {
 			wg.Go(func() { errs[i] = runPass(p, r) })
 		}
 	}
 	for i, p := range passes {
-		if !p.background {
+		if !p.beside {
 			errs[i] = runPass(p, r)
 		}
 	}
