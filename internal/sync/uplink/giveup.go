@@ -26,6 +26,14 @@ const maxUnanswered = 64
 // grantCounts is how long after an attach was granted the core counts as having told what it holds.
 const grantCounts = time.Minute
 
+// endsListEarly reports whether a delivery could not be stored. A damaged op of our own does that to each attachment, perhaps
+// before the core has answered a long list of heads. The core then counts as having told what it holds, because the list
+// cannot end until the op is given up. If the core has the op after all, the op is recovered later.
+func endsListEarly(f protocol.Fact) bool {
+	lost, is := f.(protocol.AttachmentLost)
+	return is && lost.Reason == "ingest"
+}
+
 // Unanswered says that nobody had an op whose record is damaged.
 func (u *Uplink) Unanswered(ask protocol.OpAsk) {
 	if ask.Origin.Node() == u.cfg.Machine.Node && len(u.unanswered) < maxUnanswered {
