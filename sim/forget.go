@@ -70,6 +70,9 @@ func (w *world) checkLateIn(space string, kept map[string]bool) {
 		if !ok || w.history.ExcusedCalls[id] || w.history.Calls[id].Outcome != check.OK {
 			return
 		}
+		if w.anyClears(op) { // the session had expired at its edge too, and was opened again there
+			return
+		}
 		for _, v := range write.Values() {
 			w.judged["what came too late is kept"]++
 			if !kept[v] && !w.history.Excused[v] {
