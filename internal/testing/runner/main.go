@@ -66,17 +66,17 @@ func keepCoreBusy(ctx context.Context) {
 	}
 }
 
-// runPasses runs the passes one after the other, except those that run beside them.
+// runPasses runs the foreground passes one after the other, and the background passes beside them.
 func runPasses(passes []pass, r *report) error {
 	errs := make([]error, len(passes))
 	var wg sync.WaitGroup
 	for i, p := range passes {
-		if p.beside {
+		if p.background {
 			wg.Go(func() { errs[i] = runPass(p, r) })
 		}
 	}
 	for i, p := range passes {
-		if !p.beside {
+		if !p.background {
 			errs[i] = runPass(p, r)
 		}
 	}

@@ -66,8 +66,7 @@ type pass struct {
 	dir        string
 	env, flags []string
 	packages   []string
-	beside     bool   // runs beside the other passes
-	nice       bool   // runs at a low priority
+	background bool   // runs at a low priority, beside the other passes
 	cached     bool   // Go may reuse results, so the tests run in the order of their files
 	parallel   int    // the tests of a package that run at once; 0: one for each core
 	omitted    string // the reason why the pass does not run; empty if it runs
@@ -83,7 +82,7 @@ func (p pass) command() []string {
 	if !p.cached { // either flag turns Go's test cache off
 		command = append(command, "-count=1", "-shuffle="+cmp.Or(os.Getenv("RAPID_SEED"), "on"))
 	}
-	if p.nice {
+	if p.background {
 		return slices.Concat([]string{"nice", "-n", "19"}, command, []string{"-timeout=80m"}, p.flags, p.packages)
 	}
 	return slices.Concat(command, []string{"-timeout=40m"}, p.flags, p.packages)
@@ -99,16 +98,13 @@ func plan(o options, packages []testPackage) ([]pass, error) {
 	if o.integrations {
 		return planIntegrations(packages), nil
 	}
-	compute := pass{name: "computing", beside: true, nice: true, env: []string{"GOGC=400"}}
+	compute := pass{name: "computing", background: true, env: []string{"GOGC=400"}}
 	cached := compute
 	cached.name, cached.cached = "computing, cacheable", true
-	// Clusters spend much of their time waiting for elections and timers. So they run beside the other packages from the
-	// start, and more of their tests than cores run at once, within the limit of nodetest.AwaitSlot. Under the race detector
-	// they compute instead, and would only delay each other's nodes.
+	// Clusters spend much of their time waiting for elections and timers, so more tests than cores run at once, within the
+	// limit of nodetest.AwaitSlot. Under the race detector they compute instead, and would only delay each other's nodes.
 	cores := runtime.GOMAXPROCS(0)
-	plain := pass{name: "plain", parallel: 3 * cores, flags: []string{fmt.Sprint("-p=", cores+1)}}
-	waiting := plain
-	waiting.name, waiting.beside = "clusters", true
+	plain := pass{name: "plain", parallel: 3 * cores, flags: []string{fmt.Sprint("-p=", cores+2)}}
 	race, norace, slow := racePass("race"), pass{name: "norace"}, []pass{}
 	bits32 := pass{name: "32-bit store", env: []string{"GOARCH=386"}, omitted: o.whyNot32Bit()}
 	var raced, marked []string
@@ -126,8 +122,6 @@ func plan(o options, packages []testPackage) ([]pass, error) {
 			}
 		case !o.full && p.allSlow(): // linking it would take longer than most tests do
 			slow = append(slow, pass{name: p.path, packages: []string{"./" + p.path}, omitted: need.SlowSuite})
-		case clusters.has(p.path) && !o.full:
-			waiting.add(p.path)
 		case programs.has(p.path) || !o.full && !o.race:
 			plain.add(p.path)
 		default:
@@ -152,7 +146,7 @@ func plan(o options, packages []testPackage) ([]pass, error) {
 	names := "^(" + strings.Join(marked, "|") + ")$"
 	race.flags, norace.flags = append(race.flags, "-skip="+names), []string{"-run=" + names}
 
-	passes := append([]pass{compute, cached, waiting, race, plain, norace, bits32}, slow...)
+	passes := append([]pass{compute, cached, race, plain, norace, bits32}, slow...)
 	switch {
 	case o.run != "":
 		plain.flags = append(plain.flags, "-run="+o.run)
