@@ -237,7 +237,7 @@ crowd: build integrations/python/.venv
 fallback: build
 	for trial in $(or $(ARGS),dead lossy slow); do python3 -u -m judge.fallback $(BIN) $$trial || exit; done
 
-# fleet: a core of three and 2,000 shops through rollouts, restarts, a crash, a new disk and a restore (needs ss and Chromium;
+# fleet: a core of three and 2,000 shops through rollouts, restarts, a crash, a new disk, a restore and an outage (needs ss and Chromium;
 # ARGS='-shops 5000').
 fleet: build
 	$(SHIPPED) $(GO) build -o bin/fleet ./internal/tool/fleet

@@ -81,7 +81,9 @@ func TestRefilledCoreWaitsForOfflineEdge(t *testing.T) {
 	c.Converge("default", c.URLs()...)
 	site.Cut(false)
 	for _, id := range []string{"used", "idle"} {
-		e2etest.Call(t, "POST", c.CoreURL+e2etest.Sessions+"/"+id+"/expiry", map[string]any{"in": "1s"}, 200, nil)
+		// The store is deleted below, so the stream must have the deadline.
+		e2etest.Call(t, "POST", c.CoreURL+e2etest.Sessions+"/"+id+"/expiry", map[string]any{"in": "1s"}, 200, nil,
+			"Causeway-Durability", "core", "Idempotency-Key", "soon")
 	}
 	e2etest.Call(t, "PATCH", site.URL+e2etest.Sessions+"/used/context", map[string]any{"late": "news"}, 200, nil, "Idempotency-Key", "late")
 	e2etest.Call(t, "POST", site.URL+e2etest.Sessions+"/used/expiry", map[string]any{"in": "1h"}, 200, nil)
