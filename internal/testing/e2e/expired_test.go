@@ -80,19 +80,19 @@ func TestRefilledCoreWaitsForOfflineEdge(t *testing.T) {
 	e2etest.Call(t, "PATCH", site.URL+e2etest.Sessions+"/used/context", map[string]any{"early": "history"}, 200, nil, "Idempotency-Key", "early")
 	c.Converge("default", c.URLs()...)
 	site.Cut(false)
-	for _, id := range []string{"used", "idle"} {
-		// The store is deleted below, so the stream must have the deadline.
-		e2etest.Call(t, "POST", c.CoreURL+e2etest.Sessions+"/"+id+"/expiry", map[string]any{"in": "1s"}, 200, nil,
-			"Causeway-Durability", "core", "Idempotency-Key", "soon")
-	}
-	e2etest.Call(t, "PATCH", site.URL+e2etest.Sessions+"/used/context", map[string]any{"late": "news"}, 200, nil, "Idempotency-Key", "late")
-	e2etest.Call(t, "POST", site.URL+e2etest.Sessions+"/used/expiry", map[string]any{"in": "1h"}, 200, nil)
 	c.Core.End(t)
 	if err := os.RemoveAll(filepath.Join(c.CoreConfig.Data, "store")); err != nil {
 		t.Fatal(err)
 	}
 	c.CoreConfig.Privacy.EraseWithin = config.Duration(within)
 	c.StartCore()
+	c.Converge("default", c.URLs()...)
+	// The deadlines are set after the refill. Before it, the deleted store could have had their only copy.
+	for _, id := range []string{"used", "idle"} {
+		e2etest.Call(t, "POST", c.CoreURL+e2etest.Sessions+"/"+id+"/expiry", map[string]any{"in": "1s"}, 200, nil)
+	}
+	e2etest.Call(t, "PATCH", site.URL+e2etest.Sessions+"/used/context", map[string]any{"late": "news"}, 200, nil, "Idempotency-Key", "late")
+	e2etest.Call(t, "POST", site.URL+e2etest.Sessions+"/used/expiry", map[string]any{"in": "1h"}, 200, nil)
 	forgotten := func() int { return e2etest.StatusOf(t, c.CoreURL).Retention.Forgotten }
 	<-time.After(5 * within / 2)
 	if count := forgotten(); count > 0 {
