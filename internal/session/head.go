@@ -81,6 +81,9 @@ type Opening struct {
 	TTL    time.Duration
 	Labels map[string]string
 
+	// Knew is a copy from the op, for the case that the op is lost; see [Recall]. It is zero in a head of release 0.7.0.
+	Knew KnownErasures
+
 	Replaced []string // keys of the labels that were changed since, sorted
 }
 

@@ -52,6 +52,7 @@ const (
 	headOnlySettled   = 1 << 42
 	headContested     = 1 << 44
 	headConflictIndex = 1 << 45
+	headKnew          = 1 << 46
 )
 
 // Append appends the stored form of the head to b.
@@ -123,7 +124,16 @@ func (m *Head) Append(b []byte) []byte {
 	if m.Relabelled() {
 		b = m.AppendRelabels(b)
 	}
+	if m.hasKnownErasures() {
+		for i := range m.Opens {
+			b = m.Opens[i].Knew.append(b)
+		}
+	}
 	return b
+}
+
+func (m *Head) hasKnownErasures() bool {
+	return !m.Erased && slices.ContainsFunc(m.Opens, func(o Opening) bool { return o.Knew.Listed })
 }
 
 // hasTop reports whether the stored form has Top and LastClock.
@@ -167,6 +177,7 @@ func (m *Head) flags() uint64 {
 	set(headOnlySettled, m.Removals.Kind == OnlySettled)
 	set(headContested, m.HasContested)
 	set(headConflictIndex, m.InConflictIndex)
+	set(headKnew, m.hasKnownErasures())
 	set(headHearsay, m.HasHearsay)
 	set(headLasting, m.Lasting != 0)
 	set(headBesideKeys, m.BesideKeys)
@@ -280,6 +291,11 @@ func DecodeHead(key, b []byte) (*Head, error) {
 	if flags&headRelabels != 0 {
 		m.readRelabels(&p)
 	}
+	if flags&headKnew != 0 {
+		for i := range m.Opens {
+			m.Opens[i].Knew = p.knownErasures()
+		}
+	}
 	return m, p.End(key)
 }
 
@@ -295,4 +311,29 @@ func (p *Unpacker) opening() Opening {
 		o.Labels[k] = p.Text()
 	}
 	return o
+}
+
+func (k *KnownErasures) append(b []byte) []byte {
+	if !k.Listed {
+		return append(b, 0)
+	}
+	b = binary.AppendUvarint(append(b, 1), k.Inherited)
+	b = binary.AppendUvarint(b, uint64(len(k.IDs)))
+	for _, id := range k.IDs {
+		b = append(b, id[:]...)
+	}
+	return b
+}
+
+func (p *Unpacker) knownErasures() KnownErasures {
+	if p.Byte() == 0 {
+		return KnownErasures{}
+	}
+	k := KnownErasures{Listed: true, Inherited: p.Uint()}
+	for range p.Count() {
+		var id ErasureID
+		copy(id[:], p.Take(uint64(len(id))))
+		k.IDs = append(k.IDs, id)
+	}
+	return k
 }

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -53,11 +52,7 @@ func recallFromHead(r Reader, space, session string, dot vclock.Dot) (Recalled, 
 	for _, o := range m.Opens {
 		if o.Rank.Dot == dot {
 			op.Stamp, op.Actor = o.Rank.Stamp, o.Actor
-			knew, err := recallErasuresKnown(r, space, &o)
-			if err != nil {
-				return Recalled{}, err
-			}
-			op.Body = Open{Order: o.Order, TTL: o.TTL, Labels: o.Labels, Knew: knew}
+			op.Body = Open{Order: o.Order, TTL: o.TTL, Labels: o.Labels, Knew: o.Knew}
 			if err := recallKey(r, op); err != nil && !errors.Is(err, ErrCorrupt) { // with damage the op loses its key
 				return Recalled{}, err
 			}
@@ -73,34 +68,6 @@ func recallFromHead(r Reader, space, session string, dot vclock.Dot) (Recalled, 
 	default:
 		return Recalled{Session: session}, nil
 	}
-}
-
-// recallErasuresKnown returns the requests to erase a label that this node may have known when it wrote an opening.
-// It leaves out those that surely came later, so that they cover the new opening as they covered the lost one.
-func recallErasuresKnown(r Reader, space string, o *Opening) (KnownErasures, error) {
-	knew := KnownErasures{Listed: len(o.Labels) > 0}
-	for _, hash := range hashesOf(o.Labels) {
-		list, err := InForceAt(r, space, hash)
-		if err != nil {
-			return knew, err
-		}
-		for _, e := range list {
-			request, _, err := OpAt(r, space, e.Dot)
-			if err != nil && !errors.Is(err, ErrCorrupt) {
-				return knew, err
-			}
-			if err != nil || !isTrustedAndLater(request.Made(), o.Rank.Stamp) { // in doubt, the session is spared
-				knew.IDs = append(knew.IDs, e.ID)
-			}
-		}
-	}
-	return knew, nil
-}
-
-// isTrustedAndLater reports whether a is later than b, and trusted clocks made both. The node that made b had not seen a
-// then, because a node's clock passes each believable stamp that the node takes.
-func isTrustedAndLater(a, b clocksync.Stamp) bool {
-	return a.Trust != clocksync.Unsynced && b.Trust != clocksync.Unsynced && a.Compare(b) > 0
 }
 
 func recallFromLog(r Reader, space, session string, dot vclock.Dot) (Recalled, error) {

@@ -360,7 +360,7 @@ func (a *applier) open(x *session.Open) error {
 		m.Opens = without(m.Opens, func(o session.Opening) bool { return a.Op.Deps.Covers(o.Rank.Dot) })
 	case session.AfterNothing:
 	}
-	o := session.Opening{Rank: session.RankOf(a.Op), Actor: a.Op.Actor, Order: x.Order, TTL: x.TTL, Labels: x.Labels}
+	o := session.Opening{Rank: session.RankOf(a.Op), Actor: a.Op.Actor, Order: x.Order, TTL: x.TTL, Labels: x.Labels, Knew: x.Knew}
 	at, _ := slices.BinarySearchFunc(m.Opens, o.Rank, func(o session.Opening, r conflict.Rank) int { return o.Rank.Compare(r) })
 	m.Opens = slices.Insert(m.Opens, at, o)
 	if after := m.Order(); after != before {

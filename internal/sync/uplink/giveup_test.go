@@ -295,9 +295,10 @@ func TestGiveUpOfAnOpeningKeepsItsPlaceAmongErasures(t *testing.T) {
 		opened replica.Now
 		first  bool // the session is opened before the request
 	}{
-		"before the request":                    {replica.Now{Wall: requested - 5000, Trust: clocksync.Synced}, true},
-		"after the request":                     {replica.Now{Wall: requested - 400, Trust: clocksync.Synced}, false},
-		"after the request, with a wrong clock": {replica.Now{Wall: requested - 5000}, false},
+		"before the request":                        {replica.Now{Wall: requested - 5000, Trust: clocksync.Synced}, true},
+		"before the request, with no trusted clock": {replica.Now{Wall: requested + 5000}, true},
+		"after the request":                         {replica.Now{Wall: requested - 400, Trust: clocksync.Synced}, false},
+		"after the request, with a wrong clock":     {replica.Now{Wall: requested - 5000}, false},
 	} {
 		edge, core := newLoser(t, "edge-1"), newLoser(t, "core-1")
 		write := func(l *loser, now replica.Now, id string, do session.Action) {
