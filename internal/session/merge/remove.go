@@ -376,11 +376,6 @@ func (a *applier) reduceOnArrival(known []session.KeyedCommand) error {
 		return err
 	}
 	a.Op = new(session.Reduced(*op, fate))
-	_, edits := op.Body.(session.Edit)
-	_, completes := op.Body.(session.Complete)
-	if m.HasHoles && (edits && fate == session.Removed || completes) { // its message or claim may only be missing
-		return nil
-	}
 	return a.noteScrub(a.slot, a.slot)
 }
 

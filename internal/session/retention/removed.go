@@ -175,10 +175,38 @@ func (s *scrubbing) fateBy(cause *session.Op, takes func(id string) bool, op *se
 		waits := func(put vclock.Dot) bool { return put == op.Dot || followsMessage(op) && op.Deps.Covers(put) }
 		caused = !slices.ContainsFunc(hidden, waits)
 	}
-	if !caused {
+	if !caused || err != nil {
 		return op.Fate, err
 	}
-	return fate, err
+	if fate == session.Removed {
+		if missing, err := s.mayEditMissingMessage(op, id); missing || err != nil {
+			return op.Fate, err
+		}
+	}
+	return fate, nil
+}
+
+// mayEditMissingMessage reports whether an op is an edit whose message may be in a hole of the session. Such an edit looks
+// removed, but it takes effect when the hole is filled. It is removed only if a removal had seen it, or names its message.
+func (s *scrubbing) mayEditMissingMessage(op *session.Op, id string) (bool, error) {
+	if _, edits := op.Body.(session.Edit); !edits || !s.Head.HasHoles {
+		return false, nil
+	}
+	for slot := s.Head.Removals.Slot; slot > 0; slot-- {
+		s.left--
+		other, err := s.OpInSlot(slot)
+		if err != nil {
+			return false, err
+		}
+		removal, removes := other.Body.(session.Remove)
+		if !removes || op.Deps.Covers(other.Dot) { // an earlier removal took an earlier message with this id
+			continue
+		}
+		if slices.Contains(removal.Messages, id) || other.Deps.Covers(op.Dot) && removal.Takes()(id) {
+			return false, nil
+		}
+	}
+	return true, nil
 }
 
 // followsMessage reports whether an op goes with its message, even if the remover had not seen the op.

@@ -114,6 +114,48 @@ func TestLateRetryOfAClearedMessageLeavesTheDiskOfASessionWithAGap(t *testing.T)
 	}
 }
 
+// In a session with a gap, an edit goes with its message if a clearing took that. The edit of a missing message must stay.
+func TestClearingOfASessionWithAGapTakesOnlyTheEditsOfItsMessages(t *testing.T) {
+	t.Parallel()
+	for _, editsComeFirst := range []bool{false, true} {
+		core, asker := syncfixture.NewPeer(t, "core"), syncfixture.NewPeer(t, "asker")
+		editor, clearer := syncfixture.NewPeer(t, "editor"), syncfixture.NewPeer(t, "clearer")
+		say := func(p *syncfixture.Peer, id string) {
+			do := syncfixture.Say(id)
+			do.Messages[0].ID = id
+			p.Must("s", do)
+		}
+		core.Must("s", session.OpenSession{})
+		say(core, "cleared")
+		claim := core.Must("s", session.ClaimTool{Call: "call", Tool: "look", By: "worker", Fallback: true})
+		clearer.TakeAll(core)
+		asker.TakeAll(core)
+		say(asker, "missing")
+		editor.TakeAll(asker)
+		editor.Must("s", session.EditMessage{ID: "cleared", Content: []byte(`"secret edit"`)})
+		editor.Must("s", session.EditMessage{ID: "missing", Content: []byte(`"correction"`)})
+		editor.Must("s", session.CompleteTool{Claim: claim.Ops[0].Dot, Result: []byte(`"secret result"`)})
+		clearer.Must("s", session.ClearSession{})
+		if !editsComeFirst {
+			core.TakeAll(clearer)
+		}
+		core.MustIngest(editor.All(editor.Feed())...)
+		if keys, _ := core.RecordsWith("secret"); len(keys) != 2 {
+			t.Fatalf("the edit and the result are in %q, want two records", keys)
+		}
+		release(core, "s")
+		core.TakeAll(clearer)
+		runFor(core, 0, true)
+		wantShown(core, "", 1, 0)
+		if keys, _ := core.RecordsWith("secret"); len(keys) > 0 {
+			t.Errorf("edits come first: %v: cleared content is still in %q", editsComeFirst, keys)
+		}
+		core.TakeAll(asker)
+		runFor(core, 0, true)
+		wantShown(core, "correction", 0, 0)
+	}
+}
+
 func TestSessionWithALostOpening(t *testing.T) {
 	t.Parallel()
 	one, two, core := syncfixture.NewPeer(t, "one"), syncfixture.NewPeer(t, "two"), syncfixture.NewPeer(t, "core")
