@@ -1,6 +1,10 @@
 package protocol
 
-import "time"
+import (
+	"time"
+
+	"github.com/causeway-sync/causeway/vclock"
+)
 
 // A batch is a publication of several frames of one feed, which the stream stores all or not at all. A feed waits for the
 // answer to each publication, so without batches a backlog would go up at one frame a round trip.
@@ -64,4 +68,11 @@ func (f *upFeed) sizeNextBatch(took time.Duration, backlog bool) {
 func (e *Edge) batchRefused(at Instant, f *upFeed) {
 	f.phase, f.batchFrames = idle, 0
 	e.batching.pausedUntil = at.Later(batchPause)
+}
+
+// doubtsLastFrame reports whether the stream may lack ops before its last frame, which ends at the op last. A single core
+// node writes a batch to several files, so a power cut before its answer can leave a hole. Several core nodes have the batch
+// in their Raft log. Until the attach is answered, the edge does not know how many there are.
+func (e *Edge) doubtsLastFrame(f *upFeed, last vclock.Seq) bool {
+	return !e.cfg.UploadOnly && e.all < 2 && last > f.atStores()
 }

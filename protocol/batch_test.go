@@ -245,3 +245,43 @@ func TestReceiptForAPartOfABatch(t *testing.T) {
 		t.Errorf("after %d frames the feed goes on at %d, want %d", frames, got, want)
 	}
 }
+
+// A power cut of a single core node can leave the last frames of an unanswered batch in the stream, behind a hole.
+func TestLastFrameAtASingleCoreNodeIsNoProofOfEarlierFrames(t *testing.T) {
+	t.Parallel()
+	r := startBacklog(t, true, "s1")
+	f := r.feed("s1")
+	r.upload(f, 3, time.Millisecond, 0)
+	batch := r.open[f]
+	r.step(PublishFailed{Feed: f, Attempt: batch.Attempt, Kind: Unknown})
+	r.at = r.at.Later(5 * time.Second)
+	ask := stepE(t, r.e, r.at, Wake{}).Ask[0]
+
+	var acked []FeedSeq
+	step := func(in EdgeInput) {
+		out := stepE(t, r.e, r.at, in)
+		for _, l := range out.Lookup {
+			in = ChainAt{Feed: f, Head: backlogHead(l.Seq), OK: true}
+			more := stepE(t, r.e, r.at, in)
+			out.Acked, out.Publish = append(out.Acked, more.Acked...), append(out.Publish, more.Publish...)
+		}
+		acked = append(acked, out.Acked...)
+		for _, p := range out.Publish {
+			r.open[f] = p
+		}
+	}
+	answer := func() vclock.Seq {
+		p := r.open[f]
+		step(Published{Feed: f, Attempt: p.Attempt, Head: backlogHead(lastOf(p)), StreamSeq: p.Attempt})
+		return lastOf(p)
+	}
+	step(SubjectHead{Feed: f, Attempt: ask.Attempt, Head: backlogHead(lastOf(batch)), StreamSeq: 99})
+	later := answer()
+	if len(acked) > 0 || later <= lastOf(batch) {
+		t.Fatalf("without a receipt, %v are at level core and the upload is at %d; want none, and more than %d", acked, later, lastOf(batch))
+	}
+	step(Received{Message: Receipts{[]Receipt{{f, backlogHead(later), "core-1", "i"}}}})
+	if want := []FeedSeq{{f, later}, {f, answer()}}; !slices.Equal(acked, want) {
+		t.Errorf("after the receipt and the next answer, %v are at level core, want %v", acked, want)
+	}
+}

@@ -55,6 +55,8 @@ type upFeed struct {
 	expected bool   // expect is known
 	doubts   int    // times that the stores were asked about another chain in the stream
 
+	unproved vclock.Seq // own feeds: up to here level core needs a receipt, see [Edge.doubtsLastFrame]; 0: nothing does
+
 	batchFrames int // of the next batch; below 2: the feed sends single frames
 	storePace   storePace
 
