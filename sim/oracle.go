@@ -277,13 +277,22 @@ func (n *node) checkExpiry(space, id string, dot vclock.Dot) {
 	}
 }
 
+// writeTime is when an op was written.
+type writeTime struct {
+	at     time.Duration // the true time
+	misled bool          // the author's system clock and its time sources agreed on a time more than a minute before that
+}
+
 // noteTimes keeps the true time at which ops were written. Two machines under one name
 // give one dot to different ops: the stamp tells them apart.
-func (w *world) noteTimes(ops []session.Op) {
+func (n *node) noteTimes(ops []session.Op) {
+	w := n.w
+	aMinuteAgo := uint64(clock.TrueTime(w.now-time.Minute)) / 1e6
 	for i := range ops {
-		name := stampedName(&ops[i])
+		name, made := stampedName(&ops[i]), ops[i].Made()
 		if _, known := w.wroteAt[name]; !known {
-			w.wroteAt[name], w.calm.wrote = w.now, w.now
+			misled := made.Trust == clocksync.Synced && made.Wall < aMinuteAgo && n.clock.Wall(w.now) < aMinuteAgo
+			w.wroteAt[name], w.calm.wrote = writeTime{at: w.now, misled: misled}, w.now
 		}
 	}
 }
@@ -291,17 +300,21 @@ func (w *world) noteTimes(ops []session.Op) {
 // checkTrueIdle holds an expiry against the true times at which the ops of its
 // session were written, as far as its node had applied them: a node whose clock is
 // wrong must not expire what others use. Half of the idle time allows for what
-// clocks that are vouched for may differ.
+// clocks that are vouched for may differ. A node that has started since a write has only the write's stamp to go by, so
+// the write does not count if all clocks of its author were wrong.
 func (n *node) checkTrueIdle(space, id string, ttl uint64, before func(*session.Record) bool) {
 	if ttl == 0 {
 		return
 	}
 	var last time.Duration
 	n.eachOp(space, func(op *session.Op, rec *session.Record) {
-		at, known := n.w.wroteAt[stampedName(op)]
+		wrote, known := n.w.wroteAt[stampedName(op)]
+		if wrote.misled && wrote.at < n.started {
+			return
+		}
 		// A carried copy keeps the time of its original, so copying is no use of the session.
 		if _, expiry := op.Body.(session.Expire); known && !expiry && !op.Imported && op.Session == id && before(rec) {
-			last = max(last, at)
+			last = max(last, wrote.at)
 		}
 	})
 	if idle := n.w.now - last; last > 0 && idle < time.Duration(ttl)*time.Millisecond/2 {
