@@ -169,3 +169,28 @@ func TestModelViewIsFlatInBranches(t *testing.T) {
 		t.Errorf("a turn takes %d reads after 100 regenerated answers, and %d after 1,000", short, long)
 	}
 }
+
+// An answer to the first of two questions moves before what follows the second one, also if it reaches into the ending.
+func TestEndingThatBeginsWithinALateAnswer(t *testing.T) {
+	t.Parallel()
+	r := enginetest.NewReplica(t, "a")
+	r.Do("s", session.OpenSession{})
+	r.Regenerate("s", session.MaxHeadRuns)
+	say := func(role, id string, parent *string) {
+		r.Do("s", session.Append{Messages: []session.Draft{{ID: id, Role: role, Content: []byte(`"` + id + `"`), Parent: parent}}})
+	}
+	say(session.RoleUser, "Q1", nil)
+	say(session.RoleUser, "Q2", nil)
+	say(session.RoleAssistant, "A2", nil)
+	say(session.RoleUser, "Q3", nil)
+	say(session.RoleAssistant, "A1", new("Q1"))
+	for i := range session.MaxHeadRuns { // the answer has many steps, and each was regenerated
+		say(session.RoleAssistant, fmt.Sprint("dropped", i), nil)
+		seen := r.Messages("s", session.Query{Tail: true, Limit: 1})
+		say(session.RoleAssistant, fmt.Sprint("step", i), &seen[0].Parent)
+	}
+	say(session.RoleUser, "Q4", nil)
+	if got, want := enginetest.Contents(r.Messages("s", session.Query{Model: true, Last: 3})), "Q3 Q4"; got != want {
+		t.Errorf("the page has %q, want %q", got, want)
+	}
+}

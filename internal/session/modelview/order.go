@@ -51,6 +51,22 @@ func (v *modelView) orderAnswers() error {
 		v.Segments = movedBehind(v.Segments, a.slots, a.behind)
 		v.moved = append(v.moved, a.slots...)
 	}
+	if v.Ending == nil {
+		return nil
+	}
+	return v.dropLeadingAnswer(line, parents)
+}
+
+// dropLeadingAnswer takes the messages before the first question out of the segments of an ending. They may belong to an
+// answer that begins before the ending, and move with that answer.
+func (v *modelView) dropLeadingAnswer(line []conflict.Segment, parents map[uint64]uint64) error {
+	answer, err := v.stretch(line, parents, false)
+	if err != nil || len(answer) == 0 {
+		return err
+	}
+	last := answer[len(answer)-1].To
+	order := splitBehind(v.Segments, last)
+	v.Segments = order[1+slices.IndexFunc(order, func(s conflict.Segment) bool { return s.To == last }):]
 	return nil
 }
 
