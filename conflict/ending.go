@@ -2,93 +2,137 @@ package conflict
 
 import "slices"
 
-// Older is the older part of a timeline, see [Timeline.Split], with an index of which runs follow from which. It does not
-// change while messages are added to the recent part, so readers may keep and share it.
+// Older is the older part of a timeline, see [Timeline.Split], with an index of its tree. It does not change while messages
+// are added to the recent part, so readers may keep and share it.
 type Older struct {
 	Timeline
-	spans []span // by run; nil if a run precedes its parent
+	tree   forest
+	order  []int // the runs, in the order of the tree; nil if they have a cycle
+	way    []int // the runs that lead to the last message, from the root on
+	depths []int // by run: its index in way, or -1
 }
 
-// span is a range of numbers. A run's span contains the spans of all runs that follow from it, and overlaps no other.
-type span struct{ from, size int32 }
-
-// IndexOlder indexes the older part of a timeline, in linear time.
+// IndexOlder indexes the older part of a timeline. It takes the time of sorting the runs.
 func IndexOlder(t Timeline) Older {
-	if precedesParent(t.Runs) {
+	root := len(t.Runs)
+	o := Older{Timeline: t, tree: t.replies(), depths: slices.Repeat([]int{-1}, root)}
+	if slices.ContainsFunc(o.tree.of(root), func(run int) bool { return t.Runs[run].Parent != 0 }) {
 		return Older{Timeline: t}
 	}
-	parents, root := t.parents(), len(t.Runs)
-	spans, taken := make([]span, root+1), make([]int32, root+1)
-	for i, parent := range slices.Backward(parents) {
-		spans[i].size++
-		spans[parent].size += spans[i].size
+	o.order = o.tree.below(root)
+	for replies := o.tree.of(root); len(replies) > 0; {
+		last := replies[len(replies)-1]
+		o.depths[last] = len(o.way)
+		o.way = append(o.way, last)
+		replies = o.tree.of(last)
 	}
-	for i, parent := range parents {
-		spans[i].from = spans[parent].from + 1 + taken[parent]
-		taken[parent] += spans[i].size
-	}
-	return Older{t, spans[:root]}
+	return o
 }
 
-func precedesParent(runs []Run) bool {
-	return slices.ContainsFunc(runs, func(run Run) bool { return run.Parent >= run.From })
+// below returns the runs that follow from a run, in the order of the tree.
+func (f forest) below(run int) (order []int) {
+	for todo := []int{run}; len(todo) > 0; {
+		next := todo[len(todo)-1]
+		todo = todo[:len(todo)-1]
+		order = append(order, next)
+		for _, reply := range slices.Backward(f.of(next)) {
+			todo = append(todo, reply)
+		}
+	}
+	return order[1:]
 }
 
 // Ending is the end of a timeline: a run on the way to the last message, and all that follows from that run. Its segments
 // end both the order of the tree and the listing, although their depths are not those of the whole tree.
 //
-// Each message that leads to the ending is listed after all other replies to its parent. So none of their authors had seen it.
+// Each message that leads to the ending is listed after all other replies to its parent. So none of their authors had seen it,
+// unless a client has chosen the place of that reply; see [Causes].Placed.
 type Ending struct {
 	Timeline
-	older *Older
+	Depth int // how many runs lead to the ending
+
+	top    Run // from which the other runs follow
+	older  *Older
+	recent []Run
 }
 
-// Ending returns the longest ending within the recent part and enough older runs to make up the given number. last is
-// [Timeline.Last] of the whole. The time depends on that number and on the waits, and not on the other runs.
+// Ending returns the longest ending within the recent part and enough of the tree's last older runs to make up the given
+// number. last is [Timeline.Last] of the whole. The time depends on that number and on the waits, and not on the other runs.
 //
-// ok is false if there is no such ending, or if the number covers all runs.
-func (o *Older) Ending(recent Timeline, last uint64, runs int) (_ Ending, ok bool) {
+// Ending returns nil if there is no such ending, or if the number covers all runs.
+func (o *Older) Ending(recent Timeline, last uint64, runs int) *Ending {
 	skipped := len(o.Runs) - max(runs-len(recent.Runs), 0)
-	if skipped <= 0 || o.spans == nil || len(recent.Waits) > 0 || precedesParent(recent.Runs) {
-		return Ending{}, false
+	if skipped <= 0 || o.order == nil || len(recent.Waits) > 0 {
+		return nil
 	}
-	near := Timeline{Runs: slices.Concat(o.Runs[skipped:], recent.Runs)}
+	near := Timeline{Runs: slices.Concat(o.runsAt(o.order[skipped:]), recent.Runs)} // it has all that follows from each of its runs
 	top := near.topAbove(last)
-	if top < 0 {
-		return Ending{}, false
+	if top < 0 || near.Has(near.Runs[top].Parent) { // the latter is a cycle
+		return nil
 	}
-	e := Ending{Timeline{Runs: append(make([]Run, 0, len(near.Runs)-top), near.Runs[top]), Tip: recent.Tip}, o}
-	for _, run := range near.Runs[top+1:] {
-		if e.Has(run.Parent) {
-			e.Runs = append(e.Runs, run)
-		}
+	e := &Ending{top: near.Runs[top], older: o, recent: recent.Runs}
+	e.Runs, e.Tip = near.runsAt(append(near.replies().below(top), top)), recent.Tip
+	e.Depth = o.depthOf(e.top.Parent) + 1
+	if slices.ContainsFunc(o.Waits, e.isDisturbedBy) {
+		return nil
 	}
-	return e, !slices.ContainsFunc(o.Waits, e.isDisturbedBy)
+	return e
+}
+
+// runsAt returns the runs with the given indexes, by slot.
+func (t *Timeline) runsAt(indexes []int) []Run {
+	runs := make([]Run, 0, len(indexes))
+	for _, i := range slices.Sorted(slices.Values(indexes)) {
+		runs = append(runs, t.Runs[i])
+	}
+	return runs
+}
+
+// depthOf returns the index in o.way of the run that a slot lies in, or -1.
+func (o *Older) depthOf(slot uint64) int {
+	i, ok := o.find(slot)
+	if !ok || i < 0 {
+		return -1
+	}
+	return o.depths[i]
 }
 
 // isDisturbedBy reports whether a wait may list a message within the ending, or behind a sibling that leads to the ending.
 func (e *Ending) isDisturbedBy(w Wait) bool {
-	if max(w.Slot, w.Behind) >= e.Runs[0].From {
+	if e.Has(w.Slot) || e.Has(w.Behind) || !e.older.Has(w.Slot) {
 		return true
 	}
-	i, ok := e.older.find(w.Slot)
-	if !ok || i < 0 {
-		return true
-	}
-	run := e.older.Runs[i]
-	return run.From == w.Slot && !e.FollowsFrom(w.Slot) && e.FollowsFrom(run.Parent)
+	run := e.older.RunOf(w.Slot)
+	return run.From == w.Slot && e.RunsFrom(w.Slot) == 0 && (run.Parent == 0 || e.RunsFrom(run.Parent) > 0)
 }
 
-// FollowsFrom reports whether the message at a slot leads to the ending, and is not in it. That holds for the root, slot 0.
-// Such messages stand in the order of their slots.
-func (e *Ending) FollowsFrom(slot uint64) bool {
-	above, ok := e.older.find(slot)
-	parent, _ := e.older.find(e.Runs[0].Parent)
-	if !ok || above < 0 || parent < 0 {
-		return slot == 0
+// RunsFrom returns how many runs lead from the message at a slot to the ending, with the message's own run. It returns 0 if
+// the message is in the ending, or does not lead to it.
+func (e *Ending) RunsFrom(slot uint64) int {
+	depth := e.older.depthOf(slot)
+	if depth < 0 {
+		return 0
 	}
-	outer, inner := e.older.spans[above], e.older.spans[parent]
-	return outer.from <= inner.from && inner.from < outer.from+outer.size
+	return max(e.Depth-depth, 0)
+}
+
+// Way returns one of the runs that lead to the ending, counted from the root. At e.Depth it returns the ending's first run.
+func (e *Ending) Way(depth int) Run {
+	if depth == e.Depth {
+		return e.top
+	}
+	return e.older.Runs[e.older.way[depth]]
+}
+
+// Beside returns the other runs that have the parent of [Ending.Way].
+func (e *Ending) Beside(depth int) []Run {
+	way := e.Way(depth)
+	parent := len(e.older.Runs)
+	if depth > 0 {
+		parent = e.older.way[depth-1]
+	}
+	runs := append(e.older.runsAt(e.older.tree.of(parent)), e.recent...)
+	return slices.DeleteFunc(runs, func(run Run) bool { return run.Parent != way.Parent || run.From == way.From })
 }
 
 // Has reports whether a slot lies in a run.

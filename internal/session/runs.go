@@ -26,6 +26,9 @@ type olderRuns struct {
 
 func runsKey(space, session string) []byte { return NamedKey(space, session, recRuns, "") }
 
+// HasSeveralRuns reports whether the whole timeline has more than one run.
+func (m *Head) HasSeveralRuns() bool { return m.Older.Apart || len(m.Line.Runs) > 1 }
+
 // WholeLine returns the timeline with all its runs.
 func (m *Head) WholeLine(r Reader, space, session string) (conflict.Timeline, error) {
 	if !m.Older.Apart {
@@ -97,8 +100,12 @@ func (m *Head) LastSlot(r Reader, space, session string) (uint64, error) {
 // SplitLine moves the older runs to their own record if there are too many. m.Line must have all runs.
 func (m *Head) SplitLine(tx Tx, space, session string) error {
 	var older conflict.Timeline
-	if len(m.Line.Runs) > MaxHeadRuns {
-		older, m.Line = m.Line.Split(keptHeadRuns)
+	whole := m.Line
+	if len(whole.Runs) > MaxHeadRuns {
+		older, m.Line = whole.Split(keptHeadRuns)
+	}
+	if len(m.Line.Runs) > MaxHeadRuns { // an old run replies to one of the latest, such as a summary, so the head keeps fewer
+		older, m.Line = whole.Split(1)
 	}
 	was := m.Older.stored
 	m.Older = olderRuns{Apart: len(older.Runs) > 0, stored: len(older.Runs) > 0}

@@ -20,7 +20,7 @@ import (
 // Relist computes the listing of a stored session from its messages, and returns how many it may have read.
 func Relist(tx session.Tx, space, id string) (messages int, _ error) {
 	m, err := session.HeadAt(tx, space, id)
-	if err != nil || m == nil || m.Gone() || len(m.Line.Runs) < 2 {
+	if err != nil || m == nil || m.Gone() || !m.HasSeveralRuns() {
 		return 0, err
 	}
 	a := applier{Tx: tx, Head: m, Op: &session.Op{Space: space, Session: id}}

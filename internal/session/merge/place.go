@@ -53,7 +53,7 @@ func (a *applier) put(x *session.Put) error {
 	if a.unsorted, err = a.meetsTrunk(parent, known); err != nil {
 		return err
 	}
-	if m.Order() == session.Turns && (len(m.Line.Runs) > 1 || m.Listing.HasSaw && m.PutAgain) {
+	if m.Order() == session.Turns && (m.HasSeveralRuns() || m.Listing.HasSaw && m.PutAgain) {
 		tail := m.Tail.Slot
 		a.setListingStep(func() error { return a.listNew(parent, tail) })
 	}

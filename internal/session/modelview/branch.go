@@ -3,6 +3,7 @@ package modelview
 import (
 	"cmp"
 	"slices"
+	"sort"
 
 	"github.com/causeway-sync/causeway/conflict"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
@@ -32,11 +33,11 @@ func (t *shownBranches) has(slot uint64) bool {
 // loadTree sets v.tree to an ending of the timeline within so many runs if there is one, or else to the whole timeline. It leaves
 // v.tree empty if the view needs no tree. through is 0, or a slot that the tree must have.
 func (v *modelView) loadTree(runs int, through uint64) error {
-	if len(v.Head.Line.Runs) < 2 || through == 0 && v.Head.Order() == session.Chat { // in a chat many people reply to each other
+	if !v.Head.HasSeveralRuns() || through == 0 && v.Head.Order() == session.Chat { // in a chat many people reply to each other
 		return nil
 	}
 	if runs > 0 {
-		ending, err := v.FindEnding(runs)
+		ending, err := v.shownEnding(runs)
 		if err != nil {
 			return err
 		}
@@ -48,6 +49,45 @@ func (v *modelView) loadTree(runs int, through uint64) error {
 	err := v.LoadLine()
 	v.tree = v.Head.Line
 	return err
+}
+
+// shownEnding is [views.Reading.FindEnding], but returns nil if a message that leads to the ending may be replaced.
+//
+// Only a reply that an order has placed can replace such a message, because only such a reply is listed before what its author
+// had seen. The placed messages form one chain from the root, so that reply stands where the way to the ending leaves the chain.
+func (v *modelView) shownEnding(runs int) (*conflict.Ending, error) {
+	ending, err := v.FindEnding(runs)
+	if err != nil || ending == nil || len(v.Head.Removals.Orders) == 0 {
+		return ending, err
+	}
+	depth := sort.Search(ending.Depth+1, func(depth int) bool {
+		placed, unread := v.isPlaced(ending.Way(depth).From)
+		err = cmp.Or(err, unread)
+		return !placed
+	})
+	if err != nil || depth > ending.Depth {
+		return ending, err
+	}
+	for _, run := range ending.Beside(depth) {
+		placed, err := v.isPlaced(run.From)
+		if err != nil {
+			return nil, err
+		}
+		if !placed {
+			continue
+		}
+		reply, _, err := v.ReplyAt(run.From)
+		if err != nil || reply.Seen.Covers(ending.Way(depth).Rank.Dot) {
+			return nil, err
+		}
+	}
+	return ending, nil
+}
+
+// isPlaced reports whether an order has given the message at a slot its place.
+func (v *modelView) isPlaced(slot uint64) (bool, error) {
+	e, err := session.LogEntryAt(v.Reader, v.Space, v.Session, slot)
+	return e.Place != 0, err
 }
 
 // shownBranches finds the messages to show. through is 0, or the slot of a message to include even if it was replaced.

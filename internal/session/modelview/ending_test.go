@@ -8,6 +8,7 @@ import (
 	"reflect"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/enginetest"
@@ -21,6 +22,24 @@ type branching struct {
 	rng      *rand.Rand
 	replicas []*enginetest.Replica
 	wild     int // one write in so many is unusual
+}
+
+// compact replaces a few messages at any place. It may keep one from another place, and may bring no summary.
+func (b *branching) compact() {
+	r, rng := b.replicas[b.rng.IntN(2)], b.rng
+	ids := enginetest.IDsOf(r.Messages("s", session.Query{}))
+	from := []int{0, 1, rng.IntN(len(ids)), len(ids) - 1 - rng.IntN(10)}[rng.IntN(4)]
+	rw := session.Rewrite{Compacts: true, Replaces: ids[from:min(from+1+rng.IntN(5), len(ids))]}
+	drafts := []session.Draft{enginetest.Say("summary"), enginetest.Say("more")}[:rng.IntN(3)]
+	if len(drafts) > 0 && rng.IntN(2) == 0 {
+		drafts[0].Role = "system"
+	}
+	if rng.IntN(3) == 0 {
+		rw.Keep = []session.Kept{{ID: ids[rng.IntN(len(ids))], Before: rng.IntN(len(drafts) + 1)}}
+	}
+	if err := r.Rewrite("s", "", &rw, drafts...); err != nil {
+		b.t.Fatal(err)
+	}
 }
 
 func (b *branching) write(step int) {
@@ -105,9 +124,16 @@ func (b *branching) checkListing(r *enginetest.Replica, all []session.Message) {
 // A page that is made of the ending of the timeline equals the page that is made of all runs.
 func TestEndingShowsWhatAllRunsShow(t *testing.T) {
 	t.Parallel()
+	t.Run("appends", func(t *testing.T) { compareEndings(t, false, 8, 25, 100) })
+	t.Run("compactions", func(t *testing.T) { compareEndings(t, true, 25, 50, 100, 200) })
+}
+
+// compareEndings writes one history for each value of [branching].wild.
+func compareEndings(t *testing.T, compacts bool, wilds ...int) {
+	t.Parallel()
 	compared := 0
-	for seed := range uint64(3) {
-		b := branching{t: t, rng: rand.New(rand.NewPCG(seed, 5)), wild: []int{8, 25, 100}[seed%3]}
+	for seed, wild := range wilds {
+		b := branching{t: t, rng: rand.New(rand.NewPCG(uint64(seed), 5)), wild: wild}
 		b.replicas = []*enginetest.Replica{enginetest.NewReplica(t, "a"), enginetest.NewReplica(t, "b")}
 		r := b.replicas[0]
 		r.Do("s", session.OpenSession{})
@@ -115,6 +141,9 @@ func TestEndingShowsWhatAllRunsShow(t *testing.T) {
 		enginetest.SyncAll(b.replicas...)
 		for step := range 300 {
 			b.write(step)
+			if compacts && step >= 80 && step%55 == 25 {
+				b.compact()
+			}
 			if step < 80 || step%5 != 0 {
 				continue
 			}
@@ -167,6 +196,70 @@ func TestModelViewIsFlatInBranches(t *testing.T) {
 	}
 	if short, long := reads(100), reads(1000); long > short {
 		t.Errorf("a turn takes %d reads after 100 regenerated answers, and %d after 1,000", short, long)
+	}
+}
+
+// A compaction does not make later turns depend on the older branches, wherever its summary stands.
+func TestTurnAfterCompactionIsFlatInBranches(t *testing.T) {
+	t.Parallel()
+	type cost struct{ firstView, laterView, headBytes int }
+	costOf := func(forks, replacedTurn int) (c cost) {
+		r := enginetest.NewReplica(t, "a")
+		r.Do("s", session.OpenSession{})
+		r.Do("s", session.Append{Messages: []session.Draft{{Role: "system", Content: []byte(`"be brief"`)}}})
+		r.Regenerate("s", forks)
+		turn := enginetest.IDsOf(r.Messages("s", session.Query{}))[1+3*replacedTurn:][:3]
+		summary := session.Draft{Role: "system", Content: []byte(`"summary"`)}
+		if err := r.Rewrite("s", "", &session.Rewrite{Compacts: true, Replaces: turn}, summary); err != nil {
+			t.Fatal(err)
+		}
+		readsOfView := func() int {
+			before := r.Tx.Gets
+			page := r.Messages("s", session.Query{Model: true, Repair: true, Last: 6})
+			if got, want := enginetest.Contents(page), "be brief summary question second question second"; got != want {
+				t.Fatalf("the page has %q, want %q", got, want)
+			}
+			return r.Tx.Gets - before
+		}
+		c.firstView = readsOfView()
+		r.Do("s", session.Append{Messages: []session.Draft{enginetest.Say("question"), {Role: session.RoleAssistant, Content: []byte(`"second"`)}}})
+		c.laterView, c.headBytes = readsOfView(), len(r.Tx.Values[string(session.HeadKey(enginetest.Space, "s"))])
+		return c
+	}
+	const searchSteps = 4 // more of them find the end of the order among ten times as many branches
+	for place, turns := range map[string][2]int{"beginning": {0, 0}, "middle": {30, 500}, "end": {95, 995}} {
+		short, long := costOf(100, turns[0]), costOf(1000, turns[1])
+		if long.firstView > short.firstView+searchSteps || long.laterView > short.laterView+searchSteps || long.headBytes > 1500 {
+			t.Errorf("a summary at the %s costs %+v after 100 regenerated answers, and %+v after 1,000", place, short, long)
+		}
+	}
+}
+
+// An import can date a reply before the one that it replaces. If an order then places that reply, no wait tells of the replacement.
+func TestEndingOfABranchThatAPlacedReplyReplaces(t *testing.T) {
+	t.Parallel()
+	r := enginetest.NewReplica(t, "a")
+	r.Do("s", session.OpenSession{})
+	question, old := enginetest.Say("question"), session.Draft{Role: session.RoleAssistant, Content: []byte(`"old"`)}
+	question.ID = "question"
+	r.Do("s", session.Append{Messages: []session.Draft{question}})
+	backdated := session.ImportedMessage{ID: "backdated", Parent: &question.ID, Role: session.RoleAssistant, Content: []byte(`"new"`)}
+	backdated.Record.At = time.UnixMilli(int64(r.Wall + 5))
+	r.Wall += 1000
+	r.Do("s", session.Append{Messages: []session.Draft{old}})
+	r.Regenerate("s", 2*session.MaxHeadRuns)
+	r.Do("s", session.Import{Messages: []session.ImportedMessage{backdated}})
+	keep := []session.Kept{{ID: question.ID}, {ID: backdated.ID}}
+	if err := r.Rewrite("s", "", &session.Rewrite{Compacts: true, Keep: keep}); err != nil {
+		t.Fatal(err)
+	}
+	q := session.Query{Model: true, Last: 4}
+	want, err := modelview.PageWithin(r.Tx, enginetest.Space, "s", q, 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, want := enginetest.Contents(r.Messages("s", q)), enginetest.Contents(want.Messages); got != want {
+		t.Errorf("the page has %q, want %q", got, want)
 	}
 }
 

@@ -127,7 +127,7 @@ func (rd *Reading) walkTurns(slot uint64, back bool, yield func(Stop, error) boo
 			if !rd.walk(ending.Segments(), slot, back, yield) || !back {
 				return nil
 			}
-			slot = ending.Runs[0].From
+			slot = ending.Way(ending.Depth).From
 		}
 	}
 	if err := rd.LoadLine(); err != nil {
@@ -216,7 +216,7 @@ func (rd *Reading) chat(slot uint64, back bool) iter.Seq2[Stop, error] {
 // Spot is the sort key of a message in the order of the session.
 type Spot struct {
 	Chat    string // key in the order of a chat
-	Segment int    // of the line, and the slot in it
+	Segment int    // of the line, and the slot in it; negative before [Reading.Ending]
 	Slot    uint64
 }
 
@@ -245,10 +245,14 @@ func (rd *Reading) SpotOf(slot uint64) (Spot, error) {
 		rd.Segments = rd.order()
 	}
 	in := slices.IndexFunc(rd.Segments, func(s conflict.Segment) bool { return s.From <= slot && slot <= s.To })
-	if in < 0 && rd.Ending != nil && !rd.Ending.FollowsFrom(slot) {
+	if in >= 0 || rd.Ending == nil {
+		return Spot{Segment: in, Slot: slot}, nil
+	}
+	runs := rd.Ending.RunsFrom(slot)
+	if runs == 0 {
 		return Spot{}, ErrBeyondEnding
 	}
-	return Spot{Segment: in, Slot: slot}, nil
+	return Spot{Segment: -runs, Slot: slot}, nil
 }
 
 // Replies is [conflict.Timeline.Replies] of the whole timeline, which it indexes once.
