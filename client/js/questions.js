@@ -30,12 +30,11 @@ export function parentFor(question, messages) {
 }
 
 /** Whether a change may give an agent work ("opens"), or may end the work that an agent has ("closes"). */
-export function effect({ type, message = undefined, context = undefined, labels = undefined, tool = undefined }) {
+export function effect({ type, message = undefined, context = undefined, labels = undefined }) {
   const role = type === "message" && message.role;
   if (role === "user" || type === "transition") return "opens";
   if (type === "context" && ["takeovers", "causeway_unanswered"].some((key) => context?.[key] !== undefined)) return "opens";
   if (type === "labels" && ["waiting.failed", "waiting.handoff", "waiting.approval"].some((key) => labels?.[key] !== undefined)) return "opens";
-  if (type === "complete" && tool?.call?.startsWith("approval:")) return "opens";
   return role === "assistant" || ["complete", "redact", "clear", "erase", "expire"].includes(type) ? "closes" : "";
 }
 

@@ -95,6 +95,7 @@ export class Conversation {
   #post(rest, body, key = undefined, brief = false) { return this.#agent.call("POST", this.#path + rest, { body, key, brief }); }
   #history(last = undefined) { return this.#agent.retry((signal) => readHistory(this.#agent.client, this.#session, { last, signal })); }
   #mine({ claim }) { return claim?.by === this.#settings.name; }
+  #awaitsDecisions({ labels }) { return this.#settings.resumes && labels["waiting.approval"] === "yes"; }
 
   #served(document) {
     const [key, value] = (this.#settings.label ?? "").split(/=(.*)/s);
@@ -109,6 +110,8 @@ export class Conversation {
     if (agenda.stale.length) await this.#writeMarks(Object.fromEntries(agenda.stale.map((id) => [id, null])));
     for (const reason of ["failed", "handoff"]) await this.#agent.retry(() => this.#session.setWaiting(reason, agenda[reason], document));
     if (agenda.failed || agenda.handoff) this.#agent.listed.set(this.#session.id, Math.min(...agenda.held.map(({ at }) => Date.parse(at))) + maxAge);
+    // A decision is a change of the type "complete", which wakes only a session that is active or listed.
+    else if (this.#awaitsDecisions(document)) this.#agent.listed.set(this.#session.id, Infinity);
     return agenda;
   }
 
@@ -138,7 +141,7 @@ export class Conversation {
 
   /** The open approvals, if all of them have a decision. */
   async #decided(document) {
-    if (!this.#settings.resumes || document.labels["waiting.approval"] !== "yes") return [];
+    if (!this.#awaitsDecisions(document)) return [];
     const approvals = await this.#agent.retry((signal) => approvalsOf(this.#session, true, { signal, timeout: 0 })) ?? [];
     return approvals.every(({ decision }) => decision) ? approvals : [];
   }

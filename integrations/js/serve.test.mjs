@@ -5,7 +5,7 @@ import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { missedTakeover, takenOver } from "@causeway-sync/client";
 import { serve } from "@causeway-sync/client/serve";
-import { clientOf, edges, link } from "./cluster.mjs";
+import { clientOf, edges, link, until } from "./cluster.mjs";
 
 const LONG = 600_000; // ms that no test waits out
 
@@ -114,6 +114,32 @@ test("a handler that hands over to a person keeps its answer, and does not get t
   await stored(here, "answer-to-next");
   assert.deepEqual(runs, ["help", "next"]);
 });
+
+for (const edge of [0, 1]) {
+  test(`a decision at edge ${edge + 1} wakes an agent that has no work in the session`, async (t) => {
+    const id = crypto.randomUUID(), client = clientOf(edges[0]), stop = new AbortController(), call = client.call.bind(client);
+    const session = clientOf(edges[0]).session(id), office = clientOf(edges[edge]).session(id), answeredPaths = [], verdicts = [];
+    t.mock.method(client, "call", async (method, path, options) => {
+      const answer = await call(method, path, options);
+      answeredPaths.push(path);
+      return answer;
+    });
+    const waitForRead = (end) => until(() => answeredPaths.some((path) => path.endsWith(end)));
+    const handler = ({ approvals }) => { verdicts.push(...approvals.map(({ decision }) => decision.verdict)); };
+    const serving = serve(client, handler, { label: `test=${id}`, resumes: true, grace: 1, signal: stop.signal });
+    t.after(() => { stop.abort(); return serving; });
+    await waitForRead("waiting.handoff%3Dyes"); // the searches at the agent's start cannot find the session any more
+    await session.open({ labels: { test: id } });
+    await session.append({ id: "plan", role: "assistant", content: "I will order it." });
+    await session.askApproval("order", { question: "Order?" });
+    await waitForRead(`${id}/approvals?open=true`); // the agent has seen that the approval has no decision
+    await heard(office, ({ change }) => change?.labels?.["waiting.approval"]);
+    await office.decide("order", "approve");
+    await until(() => verdicts.length);
+    assert.deepEqual(verdicts, ["approve"]);
+    await session.closeApproval("order", "ran");
+  });
+}
 
 test("bad options are refused", async () => {
   await assert.rejects(serve(clientOf(edges[0]), () => {}, { concurrency: 0 }), /concurrency/);
