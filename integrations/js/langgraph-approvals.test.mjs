@@ -25,8 +25,8 @@ class Model extends BaseChatModel {
 }
 
 /** @param {string} form @param {Record<string, number[]>} ordered the doses by thread */
-function build(form, ordered, { edge = 0, claims = false, keepApprovals = true } = {}) {
-  const checkpointer = new CausewaySaver(clientOf(edges[edge]), { prefix: "", keepApprovals }), model = new Model({});
+function build(form, ordered, { edge = 0, claims = false, keepApprovals = true, client = clientOf(edges[edge]) } = {}) {
+  const checkpointer = new CausewaySaver(client, { prefix: "", keepApprovals }), model = new Model({});
   const order = tool(({ mg }, { configurable }) => {
     for (const question of { tool: ["Order?"], twice: ["Order?", "Sure?"] }[form] ?? []) if (interrupt(question) !== "approve") return "Declined.";
     ordered[configurable.thread_id]?.push(mg);
@@ -149,6 +149,50 @@ test("a decision does not answer a second question about its call", async (t) =>
   await finished();
   assert.deepEqual([ordered, await recordOf(session)], [[125], ["order 4750 change ran 125", "order 125 approve ran 125"]]);
 });
+
+/**
+ * Serves a question whose tool asks twice, and approves both times. The first agent dies after so many writes of its saver, and a
+ * second agent goes on. It returns whether the first agent has died.
+ * @param {import("node:test").TestContext} t @param {number} writes @param {boolean} keepApprovals
+ */
+async function serveAcrossDeath(t, writes, keepApprovals) {
+  const id = crypto.randomUUID(), session = clientOf(edges[0]).session(id), errors = [];
+  const client = clientOf(edges[0]), call = client.call.bind(client), death = new AbortController(), end = new AbortController();
+  let written = 0;
+  t.mock.method(client, "call", async (method, path, options) => {
+    death.signal.throwIfAborted();
+    const answer = await call(method, path, options);
+    if (method !== "GET") written++;
+    if (written === writes) death.abort(new Error("the agent is dead"));
+    return answer;
+  });
+  const runAgent = (options, signal) => serve(clientOf(edges[0]), graphHandler(build("twice", {}, { keepApprovals, ...options })),
+    { name: "agent", label: `test=${id}`, signal, onError: (error) => errors.push(error) });
+  await session.open({ labels: { test: id } });
+  await session.append({ id: "q", role: "user", content: "4750 mg, please." });
+  const serving = runAgent({ client }, AbortSignal.any([death.signal, end.signal])).then(() => runAgent({}, end.signal));
+  try {
+    await until(async () => {
+      const open = await session.approvals({ open: true });
+      for (const waiting of open.filter(({ decision }) => !decision)) await session.decide(waiting.call, "approve");
+      return !open.length && await lastText(session) === "Said: Ordered.";
+    });
+  } catch (cause) {
+    throw new Error(`the run did not end after a death at write ${writes}`, { cause });
+  } finally {
+    end.abort();
+    await serving;
+  }
+  assert.deepEqual([errors, await recordOf(session)], [[], Array(2).fill("order 4750 approve ran 4750")], `death at write ${writes}`);
+  return death.signal.aborted;
+}
+
+for (const keepApprovals of [true, false]) {
+  test(`a run with two questions ends, after whichever write its agent dies; keepApprovals: ${keepApprovals}`, async (t) => {
+    t.mock.method(console, "warn", () => {}); // the dead saver reports that it cannot update the waiting list
+    for (let writes = 1, hasDied = true; hasDied; writes++) hasDied = await serveAcrossDeath(t, writes, keepApprovals);
+  });
+}
 
 test("during a takeover the tool runs and the model does not", async (t) => {
   await Promise.all(["review", "per_call"].map(async (form) => {

@@ -1,7 +1,10 @@
 """Staff decide by one request, and the run goes on: with `serve` and LangGraph, and with the Agents SDK."""
 
 import asyncio
+import itertools
+import threading
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, contextmanager
 from typing import Any
 
@@ -10,7 +13,7 @@ from agents import Agent, Runner, function_tool
 from agents.testing import ScriptedModel, assistant_message, function_call
 from causeway_sync import AsyncClient, Client, Problem
 from causeway_sync._agent_runs import Runs
-from causeway_sync.langgraph import GraphHandler, StaleResume, ToolClaims
+from causeway_sync.langgraph import CausewaySaver, GraphHandler, StaleResume, ToolClaims
 from causeway_sync.openai_agents import CausewaySession
 from langchain.agents.middleware import HumanInTheLoopMiddleware, wrap_tool_call
 from langchain_core.messages import AIMessage
@@ -175,6 +178,62 @@ def test_a_second_question_shows_the_changed_arguments(name: str, form: str) -> 
         chat.decide(second["call"], "approve")
         assert record(name) == [(what("1"), "change", "ran", what("10")), (what("10"), "approve", "ran", what("10"))]
     assert till.ran == ["10"]
+
+
+def serve_across_death(name: str, writes: int, keep_approvals: bool) -> bool:
+    """Serves a question whose tool asks twice, and approves both times. Returns whether the first agent has died.
+
+    The first agent dies after so many writes of its saver, and a second agent goes on.
+    """
+    chat, dying, written = CLIENTS[0].session(name), Client(EDGES[0]), list[Any]()
+    call_node, stop_first, stop_second = dying._core.call, threading.Event(), threading.Event()
+
+    def call_until_death(call: Any, *args: Any, **options: Any) -> Any:
+        if len(written) == writes:
+            raise RuntimeError("the agent is dead")
+        reply = yield from call_node(call, *args, **options)
+        if call.method != "GET":
+            written.append(call)
+        if len(written) == writes:
+            stop_first.set()
+        return reply
+
+    def run_agents() -> None:
+        for client, stop in (dying, stop_first), (CLIENTS[0], stop_second):
+            graph = CarefulTill().agent(CausewaySaver(client, prefix="", keep_approvals=keep_approvals))
+            CLIENTS[0].serve(GraphHandler(graph), name="agent", label=f"test={name}", stop=stop)
+
+    def approve_and_check_end() -> bool:
+        still_open = chat.approvals(open=True)
+        for one in still_open:
+            if "decision" not in one:
+                chat.decide(one["call"], "approve")
+        return not still_open and shown(name)[-1] == "done"
+
+    chat.open(labels={"test": name})
+    say(name, "sign:1")
+    with pytest.MonkeyPatch.context() as patch, ThreadPoolExecutor() as pool:
+        patch.setattr(dying._core, "call", call_until_death)
+        agents = pool.submit(run_agents)
+        try:
+            until(approve_and_check_end)
+        finally:
+            stop_first.set()
+            stop_second.set()
+            agents.result()
+    assert [(one["decision"]["verdict"], one["outcome"]["state"]) for one in chat.approvals()] == [
+        ("approve", "ran")
+    ] * 2
+    return len(written) == writes
+
+
+@pytest.mark.parametrize("keep_approvals", [True, False])
+def test_a_run_ends_after_whichever_write_its_agent_dies(name: str, keep_approvals: bool) -> None:
+    for writes in itertools.count(1):
+        has_died = serve_across_death(f"{name}-{writes}", writes, keep_approvals)
+        if not has_died:
+            break
+    assert writes > 10
 
 
 def test_a_decision_answers_no_second_question(name: str) -> None:

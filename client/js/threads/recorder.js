@@ -102,7 +102,10 @@ export class Recorder {
     if (!approvals.some(({ decision }) => decision)) return undefined;
     await this.#link.readHistory();
     const step = await nextStep(this.#reader, approvals, policy);
-    if (!step) await this.#close(approvals); // a program may have died between the end of its run and the outcomes
-    return step;
+    if (step) return step;
+    await this.#close(approvals); // a program may have died between the end of its run and the outcomes
+    const { thread } = this.#link; // or between a further interrupt and the approval for that interrupt
+    if (thread.heads("").some((head) => thread.archive.interrupts(head).length)) await this.ask(true);
+    return undefined;
   }
 }

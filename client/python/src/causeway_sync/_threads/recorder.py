@@ -120,6 +120,10 @@ class Recorder:
             return None
         yield from self.link.read_history()
         step = resumes.next_step(self.reader(), approvals, policy)
-        if not step:  # a program may have died between the end of its run and the outcomes
-            yield from self._close(approvals)
-        return step
+        if step:
+            return step
+        yield from self._close(approvals)  # a program may have died between the end of its run and the outcomes
+        thread = self.link.thread  # or between a further interrupt and the approval for that interrupt
+        if any(map(thread.archive.interrupts, thread.heads(""))):
+            yield from self.ask(without_call=True)
+        return None
