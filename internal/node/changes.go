@@ -117,6 +117,18 @@ func (n *Node) Held(space, id string) (held vclock.Vector, err error) {
 	return held, err
 }
 
+// VersionBeforeLast implements [service.Service].
+func (n *Node) VersionBeforeLast(ctx context.Context, space, id string, count int) (version vclock.Vector, err error) {
+	if err := n.carried(space); err != nil {
+		return version, err
+	}
+	err = n.show(ctx, func(r session.Reader) error {
+		version, err = views.VersionBeforeLast(r, space, id, count)
+		return err
+	})
+	return version, err
+}
+
 // Covers implements [service.Service].
 func (n *Node) Covers(space, id string, since vclock.Vector) (whole bool, err error) {
 	if err := n.carried(space); err != nil {

@@ -235,6 +235,14 @@ func (g *Guard) Held(ctx context.Context, space, id string) (vclock.Vector, erro
 	return g.node.Held(space, id)
 }
 
+// VersionBeforeLast is [Service.VersionBeforeLast].
+func (g *Guard) VersionBeforeLast(ctx context.Context, space, id string, count int) (vclock.Vector, error) {
+	if err := Check(ctx, Read{space, id}); err != nil {
+		return vclock.Vector{}, err
+	}
+	return g.node.VersionBeforeLast(ctx, space, id, count)
+}
+
 // Covers is [Service.Covers].
 func (g *Guard) Covers(ctx context.Context, space, id string, since vclock.Vector) (bool, error) {
 	if err := Check(ctx, Read{space, id}); err != nil {

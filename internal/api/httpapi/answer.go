@@ -83,6 +83,7 @@ type (
 		Behind  bool             `json:"behind,omitempty" doc:"since covers what this node does not hold yet"`
 
 		CaughtUp bool   `json:"caught_up,omitempty" doc:"of a session, beside changes: the node has no further change"`
+		Earlier  bool   `json:"earlier,omitempty" doc:"with last: the session has changes before this page"`
 		Held     string `json:"held,omitempty" doc:"with held=true: the version of all that the node has"`
 	}
 	latePage struct {

@@ -112,7 +112,7 @@ func (a *api) changeRoutes() []route.Route {
 	return []route.Route{
 		{Method: http.MethodGet, Path: route.SessionPath + "/changes", Name: "list-session-changes",
 			Summary: "List what a version does not cover, or wait for it",
-			Query:   sinceQuery, Answer: changesPage{}, Status: 200, Scope: access.ToRead, Serve: withTarget(a.listChanges)},
+			Query:   lastQuery, Answer: changesPage{}, Status: 200, Scope: access.ToRead, Serve: withTarget(a.listChanges)},
 		{Method: http.MethodGet, Path: route.SpacePath + "/changes", Name: "list-space-changes",
 			Summary: "List what a version of the space does not cover, or wait for it",
 			Query:   sinceQuery, Answer: changesPage{}, Status: 200, Scope: access.ToRead, Serve: withTarget(a.listChanges)},
@@ -124,7 +124,7 @@ func (a *api) changeRoutes() []route.Route {
 			Query:   []string{"since", "wait", "signals"}, Status: 200, Scope: access.ToRead, Plain: true, Serve: withTarget(a.events)},
 		{Method: http.MethodPost, Path: route.SessionPath + "/changes", Name: "list-session-changes-since",
 			Summary: "The same with since in a body: that of a large space is too long for an address",
-			Query:   sinceQuery, Body: sinceSchema{}, Answer: changesPage{}, Status: 200, Scope: access.ToRead, Serve: withTarget(a.listChanges)},
+			Query:   lastQuery, Body: sinceSchema{}, Answer: changesPage{}, Status: 200, Scope: access.ToRead, Serve: withTarget(a.listChanges)},
 		{Method: http.MethodPost, Path: route.SpacePath + "/changes", Name: "list-space-changes-since",
 			Summary: "The same with since in a body: that of a large space is too long for an address",
 			Query:   sinceQuery, Body: sinceSchema{}, Answer: changesPage{}, Status: 200, Scope: access.ToRead, Serve: withTarget(a.listChanges)},
@@ -208,6 +208,7 @@ func (a *api) nodeRoutes() []route.Route {
 
 var (
 	sinceQuery   = []string{"since", "limit", "wait", "brief", "missing", "feed", "all_spaces", "held", "op"} // of calls that list changes
+	lastQuery    = append(slices.Clip(sinceQuery), "last")                                                    // of those that list the changes of a session
 	missingQuery = []string{"missing"}                                                                        // of reads that take no other parameter
 	briefQuery   = []string{"brief"}                                                                          // of writes that show the session
 )

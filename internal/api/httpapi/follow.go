@@ -105,7 +105,10 @@ func (a *api) listChanges(w http.ResponseWriter, r *http.Request, space, id stri
 	q := parse.NewQuery(r)
 	from, limit, wait, brief := sinceOf(q, w, r), q.Limit(), q.Wait(), q.Brief()
 	feed, tellsHeld := changefeed.ID{Name: q.Name("feed"), AllSpaces: q.Flag("all_spaces")}, q.Flag("held")
-	op := opOf(q)
+	op, count := opOf(q), q.Last()
+	if count > 0 && (!op.IsZero() || from.Short() || !from.Beyond.IsEmpty()) {
+		q.Fail("last", "no last beside since or op")
+	}
 	if q.Err != nil {
 		return q.Err
 	}
@@ -126,6 +129,12 @@ func (a *api) listChanges(w http.ResponseWriter, r *http.Request, space, id stri
 	if err != nil {
 		return err
 	}
+	seen := since
+	if count > 0 {
+		if since, err = a.svc.VersionBeforeLast(r.Context(), space, id, count); err != nil {
+			return err
+		}
+	}
 	if brief {
 		r = withBrief(r)
 	}
@@ -133,14 +142,14 @@ func (a *api) listChanges(w http.ResponseWriter, r *http.Request, space, id stri
 	if err != nil {
 		return err
 	}
-	whole, err := a.svc.Covers(r.Context(), space, id, since)
+	whole, err := a.svc.Covers(r.Context(), space, id, seen)
 	if err != nil {
 		return err
 	}
 	if brief {
 		dropVersions(changes)
 	}
-	page := changesPage{Changes: exchange.List(changes), Next: next.String(), Behind: !whole}
+	page := changesPage{Changes: exchange.List(changes), Next: next.String(), Behind: !whole, Earlier: count > 0 && !since.IsEmpty()}
 	page.CaughtUp = id != "" && len(changes) > 0 && a.caughtUp(r.Context(), space, id, next)
 	if tellsHeld {
 		held, err := a.svc.Held(r.Context(), space, id)

@@ -66,6 +66,31 @@ func ChangesWithin(r session.Reader, space, sessionID string, since vclock.Vecto
 	return list, next, false, nil
 }
 
+// VersionBeforeLast returns the version that covers all ops of a session but the last count, in the order of arrival here.
+// It is empty if the session has no other ops, or if clients do not see the session.
+func VersionBeforeLast(r session.Reader, space, sessionID string, count int) (vclock.Vector, error) {
+	m, err := session.HeadAt(r, space, sessionID)
+	if err != nil || m.Refusal() != nil || m.Slots <= uint64(count) {
+		return vclock.Vector{}, err
+	}
+	earliest := map[vclock.Origin]vclock.Seq{}
+	for slot := m.Slots; slot > m.Slots-uint64(count); slot-- {
+		e, _, err := session.EntryOrRow(r, space, sessionID, slot)
+		if err != nil {
+			return vclock.Vector{}, err
+		}
+		earliest[e.Dot.Origin] = e.Dot.Seq
+	}
+	version := m.Vector
+	for origin, seq := range earliest {
+		version = version.Without(origin)
+		if m.First(origin) <= m.Slots-uint64(count) {
+			version = version.With(vclock.Dot{Origin: origin, Seq: seq - 1})
+		}
+	}
+	return version, nil
+}
+
 // Uncovered yields the ops of a session that since does not cover, in the order
 // of arrival here, also when the session has expired. Nothing is known of single
 // ops of one that was erased: it gives [session.ErrSessionErased].

@@ -182,6 +182,11 @@ func (s *Service) Held(space, id string) (held vclock.Vector, err error) {
 	return held, err
 }
 
+// VersionBeforeLast is the version of a session without its last changes.
+func (s *Service) VersionBeforeLast(_ context.Context, space, id string, count int) (vclock.Vector, error) {
+	return read(s, func(r session.Reader) (vclock.Vector, error) { return views.VersionBeforeLast(r, space, id, count) })
+}
+
 // Covers compares with what is held.
 func (s *Service) Covers(space, id string, since vclock.Vector) (bool, error) {
 	return read(s, func(r session.Reader) (bool, error) { return replica.Shows(r, space, id, since) })

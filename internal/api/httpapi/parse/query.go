@@ -149,6 +149,9 @@ func (q *Query) Wait() time.Duration {
 // Flag returns a boolean parameter, which is false if absent.
 func (q *Query) Flag(name string) bool { return q.OneOf(name, "false", "true") == "true" }
 
+// Last returns how many items at the end are wanted, or 0.
+func (q *Query) Last() int { return q.number("last") }
+
 // View reads how messages are to be shown.
 func (q *Query) View(mq *service.MessageQuery) {
 	view := q.OneOf("view", "linear", "tree", "model")
@@ -158,7 +161,7 @@ func (q *Query) View(mq *service.MessageQuery) {
 		byDefault = []string{"true", "false"}
 	}
 	mq.Repair = q.OneOf("repair", byDefault...) == "true"
-	mq.Last, mq.Tokens, mq.Step = q.number("last"), q.number("tokens"), q.number("step")
+	mq.Last, mq.Tokens, mq.Step = q.Last(), q.number("tokens"), q.number("step")
 	mq.SystemInPlace = q.OneOf("system", "top", "in_place") == "in_place"
 	mq.Branch = q.String("branch")
 	mq.For = q.OneOf("for", "", string(modelapi.OpenAI), string(modelapi.Responses), string(modelapi.Anthropic), string(modelapi.Gemini),

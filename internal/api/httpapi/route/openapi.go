@@ -46,7 +46,7 @@ var queryParams = map[string]struct{ kind, doc string }{
 	"files":      {"string", "with for: inline (default), or named: a file that a message names is not put into it"},
 	"branch":     {"string", "with view=model: a message that is to be shown, whatever replaced it"},
 	"repair":     {"boolean", "show one result of each call, made up where there is none; true with view=model"},
-	"last":       {"integer", "with view=model: whole turns of at most so many messages, at least one turn"},
+	"last":       {"integer", "with view=model: whole turns of at most so many messages, at least one turn. For the changes of a session, in place of since: begin so many changes before the end"},
 	"tokens":     {"integer", "with view=model: likewise, of about so many tokens"},
 	"step":       {"integer", "with tokens: the page may be so many tokens shorter, and keeps its beginning for many turns, as prompt caches need"},
 	"system":     {"string", "with for=anthropic or interactions: top (default), or in_place: later system messages stay in the conversation"},
