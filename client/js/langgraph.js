@@ -119,20 +119,22 @@ export class CausewaySaver extends BaseCheckpointSaver {
 
   async *list(config, { limit = Infinity, before = undefined, filter = {} } = {}) {
     const { thread_id: only, checkpoint_ns: ns, checkpoint_id: checkpoint } = config.configurable ?? {};
-    const bound = before && getCheckpointId(before);
+    const search = { ns, checkpoint, filter, bound: before && getCheckpointId(before) };
     for await (const id of only === undefined ? this.#ids() : [only]) {
-      const reader = await this.#withHistory(id, async (link) => this.#reader(link)).catch((error) => {
-        if (only === undefined && error instanceof Foreign) return undefined; // none of this saver's threads
+      if (limit <= 0) return;
+      const found = await this.#with(id, (link) => link.readingNewest(limit, async (thread) => {
+        const tuples = matching(new Reader({ id: link.id, thread, values: link.valuesOf(thread) }, this.#rules), search, limit);
+        if (thread.whole) return tuples;
+        const decoded = []; // a tail must show now whether it is long enough
+        for await (const tuple of tuples) decoded.push(tuple);
+        return decoded;
+      })).catch((error) => {
+        if (only === undefined && error instanceof Foreign) return []; // none of this saver's threads
         throw error;
       });
-      if (!reader) continue;
-      for (const entry of reader.thread.archive.history()) {
-        if (limit <= 0) return;
-        if (entry.ns !== (ns ?? entry.ns) || checkpoint && entry.id !== checkpoint || bound && entry.id >= bound) continue;
-        const metadata = await reader.values.decode(entry.metadata);
-        if (!Object.entries(filter).every(([key, value]) => metadata[key] === value)) continue;
+      for await (const tuple of found) {
         limit--;
-        yield await reader.stored(entry);
+        yield tuple;
       }
     }
   }
@@ -343,6 +345,23 @@ export class CausewaySaver extends BaseCheckpointSaver {
  * @param {Link} link
  */
 const unlisted = ({ id }) => (error) => console.warn(`causeway: the waiting list was not updated for thread ${id}: ${error.message}`);
+
+/**
+ * The checkpoints that a list gives of one thread.
+ * @param {Reader} reader
+ * @param {{ ns?: string, checkpoint?: string, bound?: string, filter: Record<string, unknown> }} search
+ * @param {number} limit
+ */
+async function* matching(reader, { ns, checkpoint, bound, filter }, limit) {
+  for (const entry of bound ? reader.thread.olderThan(bound) : reader.thread.newestFirst()) {
+    if (entry.ns !== (ns ?? entry.ns) || checkpoint && entry.id !== checkpoint) continue;
+    const metadata = await reader.values.decode(entry.metadata);
+    if (!Object.entries(filter).every(([key, value]) => metadata[key] === value)) continue;
+    yield await reader.stored(entry);
+    limit--;
+    if (limit <= 0) return;
+  }
+}
 
 /**
  * The checkpoint that a config means.

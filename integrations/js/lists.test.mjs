@@ -1,9 +1,9 @@
-// LangGraph orders a list by the checkpoints' ids, which need not be the order in which they were stored.
+// A list gives the newest checkpoint first, whatever ids the workers' clocks gave, and a limit only cuts it short.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { HumanMessage } from "@langchain/core/messages";
 import { Annotation, Command, MessagesAnnotation, START, StateGraph, interrupt } from "@langchain/langgraph";
-import { link, until } from "./cluster.mjs";
+import { clientOf, edges, link, until } from "./cluster.mjs";
 import { list, newSaver, place, put, putChain, range, thread } from "./chains.mjs";
 
 const listNumbers = async (name, options, site) => (await list(name, options, site)).map(({ checkpoint }) => Number(checkpoint.id));
@@ -18,8 +18,11 @@ async function checkLimits(name, options = {}, site = 0) {
 test("a list finds the checkpoint of a fast clock", async () => {
   const name = "lists-clock";
   await putChain(name, [900, ...range(0, 30)]);
-  assert.deepEqual(await listNumbers(name, { limit: 2 }), [900, 29]);
-  assert.deepEqual(await listNumbers(name, { limit: 2, before: place(name, 900) }), [29, 28]);
+  assert.deepEqual(await listNumbers(name), [...range(0, 30).reverse(), 900]);
+  assert.deepEqual(await listNumbers(name, { limit: 2 }), [29, 28]);
+  assert.deepEqual(await listNumbers(name, { limit: 2, before: place(name, 1) }), [0, 900]);
+  assert.deepEqual(await listNumbers(name, { limit: 2, before: place(name, 900) }), []);
+  assert.deepEqual(await listNumbers(name, { limit: 2, before: place(name, 800) }), [29, 28]); // the thread has no such checkpoint
   assert.deepEqual(await listNumbers(name, { limit: 2, before: place(name, 4) }), [3, 2]);
   assert.deepEqual(await listNumbers(name, { limit: 2, filter: { step: 3 } }), [3]);
   await checkLimits(name);
@@ -41,7 +44,7 @@ test("a list finds the checkpoint of a fast clock at another site", async () => 
   await until(async () => (await listNumbers(name, {}, 1)).includes(39));
   for (const site of [0, 1]) {
     assert.equal(await countBranches(site), 1);
-    assert.deepEqual(await listNumbers(name, { limit: 2 }, site), [900, 39]);
+    assert.deepEqual(await listNumbers(name, {}, site), [...range(3, 40).reverse(), 900, 2, 1, 0]);
     await checkLimits(name, {}, site);
   }
 });
@@ -51,7 +54,61 @@ test("a list finds the checkpoint of a subgraph after the root graph went on", a
   await putChain(name, range(0, 3));
   await put(newSaver(), { configurable: { thread_id: name, checkpoint_ns: "sub:1" } }, 900, { parents: { "": "00001" } });
   await putChain(name, range(3, 30));
-  assert.deepEqual(await listNumbers(name, { limit: 2 }), [900, 29]);
+  assert.deepEqual(await listNumbers(name, { limit: 2 }), [29, 28]);
+  assert.deepEqual(await listNumbers(name, { limit: 3, before: place(name, 4) }), [3, 900, 2]);
+});
+
+test("a list puts an older branch that arrives last behind the newer one", async () => {
+  const name = "lists-arrival";
+  await putChain(name, range(0, 3));
+  await until(async () => (await listNumbers(name, {}, 1)).includes(2));
+  await link(1, false);
+  try {
+    await putChain(name, range(3, 30), 1);
+    await putChain(name, range(30, 33));
+  } finally {
+    await link(1, true);
+  }
+  await until(async () => (await listNumbers(name)).includes(29));
+  await putChain(name, [33]);
+  assert.deepEqual(await listNumbers(name, { limit: 5 }), [33, 32, 31, 30, 29]);
+});
+
+test("a list has the writes that came before a late duplicate of their checkpoint, as after a failover", async () => {
+  const name = "lists-duplicate", client = clientOf(edges[0]), path = `/v1/spaces/${client.space}/sessions/lg:${name}`;
+  const patch = (body) => client.call("PATCH", `${path}/context`, { body });
+  await putChain(name, range(0, 30));
+  const pieces = Object.values((await client.call("GET", path)).context.langgraph);
+  await newSaver().putWrites(place(name, 29), [["note", "late"]], "other");
+  await putChain(name, [30]);
+  for (const values of [pieces, pieces.map(() => null)]) await patch({ langgraph: Object.fromEntries(values.map((value, n) => [`kother${n}`, value])) });
+  for (const other of range(0, 12)) { // moves the beginning of the last changes over each patch
+    assert.deepEqual((await list(name, { limit: 2 })).map(({ pendingWrites }) => pendingWrites.length), [1, 2]);
+    await patch({ other });
+  }
+});
+
+test("a list has a value and a message that were stored long before their replacement", async () => {
+  const name = "lists-replaced", config = thread(name), State = Annotation.Root({ ...MessagesAnnotation.spec, mood: Annotation() });
+  const graph = new StateGraph(State).addNode("model", () => ({})).addEdge(START, "model").compile({ checkpointer: newSaver() });
+  const listValues = async () => (await list(name, { limit: 2 })).map(({ checkpoint }) => checkpoint.channel_values);
+  await graph.invoke({ messages: [new HumanMessage({ id: "first", content: "hello" })], mood: "calm".repeat(200) }, config);
+  for (const number of range(0, 10)) await graph.invoke({ messages: [new HumanMessage(`hello ${number}`)] }, config);
+  await graph.updateState(config, { mood: "glad" }, "model");
+  assert.deepEqual((await listValues()).map(({ mood }) => mood), ["glad", "calm".repeat(200)]);
+  await graph.updateState(config, { messages: [new HumanMessage({ id: "first", content: "hullo" })] }, "model");
+  assert.deepEqual((await listValues()).map(({ messages }) => messages[0].content), ["hullo", "hello"]);
+});
+
+test("a saver that has listed sees later checkpoints and writes", async () => {
+  const name = "lists-again", saver = newSaver(), listTwo = () => Array.fromAsync(saver.list(thread(name), { limit: 2 }));
+  await putChain(name, range(0, 30));
+  assert.equal((await listTwo()).length, 2);
+  await putChain(name, [30]);
+  await saver.putWrites(place(name, 29), [["note", "late"]], "other");
+  const found = await listTwo();
+  assert.deepEqual(found.map(({ pendingWrites }) => pendingWrites.length), [1, 2]);
+  assert.deepEqual(found, (await list(name)).slice(0, 2));
 });
 
 test("a list has no checkpoint of an erased thread", async () => {

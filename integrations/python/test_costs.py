@@ -1,20 +1,25 @@
 """What the LangGraph adapters download, as their sessions grow."""
 
 from collections.abc import Callable
-from typing import Any
+from typing import Any, TypedDict
 
 import pytest
 from causeway_sync import Client
 from causeway_sync._core import Core, Steps
 from causeway_sync._threads.link import PAGE
 from causeway_sync.langgraph import CausewayStore
+from langgraph.graph import START, StateGraph
 from langgraph.store.base import PutOp
 
 from conftest import EDGES
-from test_lists import list_numbers, new_saver, put_chain
+from test_lists import list_numbers, new_saver, place, put_chain
 from test_threads import thread
 
 CLIENT = Client(EDGES[0])
+
+
+class Counter(TypedDict):
+    n: int
 
 
 def downloads(read: Callable[[], object]) -> list[int]:
@@ -46,7 +51,21 @@ def test_get_downloads_only_its_item(name: str) -> None:
     assert sum(many) < 1.2 * sum(few)
 
 
-def test_only_the_first_list_downloads_the_history(name: str) -> None:
+@pytest.mark.parametrize("options", [{}, {"filter": {"source": "input"}}])
+def test_list_downloads_only_the_last_changes(name: str, options: dict[str, Any]) -> None:
+    counter = StateGraph(Counter).add_node("add", lambda state: {"n": state["n"] + 1}).add_edge(START, "add")
+
+    def list_after(runs: int) -> list[int]:
+        for n in range(runs):
+            counter.compile(checkpointer=new_saver()).invoke({"n": n}, thread(name), durability="sync")
+        return downloads(lambda: list(new_saver().list(thread(name), limit=2, **options)))
+
+    few, many = list_after(10), list_after(50)
+    assert len(many) == len(few)
+    assert sum(many) < 1.2 * sum(few)
+
+
+def test_second_list_downloads_no_more_in_a_longer_thread(name: str) -> None:
     def list_twice(numbers: range) -> list[int]:
         put_chain(name, numbers)
         saver = new_saver()
@@ -60,7 +79,20 @@ def test_only_the_first_list_downloads_the_history(name: str) -> None:
     assert sum(many) < 1.2 * sum(few)
 
 
+def test_paging_does_not_download_the_history_for_each_page(name: str) -> None:
+    put_chain(name, range(100))
+    saver = new_saver()
+
+    def list_pages() -> None:
+        for first in range(99, 0, -2):
+            page = saver.list(thread(name), limit=2, before=place(name, first + 1) if first < 99 else None)
+            assert [int(one.checkpoint["id"]) for one in page] == [first, first - 1]
+
+    assert sum(downloads(list_pages)) < 3 * sum(downloads(lambda: list_numbers(name)))
+
+
 def test_list_reads_all_pages_of_the_history(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
     put_chain(name, range(10))
     monkeypatch.setitem(PAGE, "limit", 3)
     assert list_numbers(name) == list(reversed(range(10)))
+    assert list_numbers(name, limit=2) == [9, 8]

@@ -1,4 +1,4 @@
-"""LangGraph orders a list by the checkpoints' ids, which need not be the order in which they were stored."""
+"""A list gives the newest checkpoint first, whatever ids the workers' clocks gave, and a limit only cuts it short."""
 
 from collections.abc import Iterable
 from typing import Any
@@ -48,8 +48,11 @@ def check_limits(name: str, site: int = 0, **options: Any) -> None:
 
 def test_checkpoint_of_a_fast_clock(name: str) -> None:
     put_chain(name, [900, *range(30)])
-    assert list_numbers(name, limit=2) == [900, 29]
-    assert list_numbers(name, limit=2, before=place(name, 900)) == [29, 28]
+    assert list_numbers(name) == [*reversed(range(30)), 900]
+    assert list_numbers(name, limit=2) == [29, 28]
+    assert list_numbers(name, limit=2, before=place(name, 1)) == [0, 900]
+    assert list_numbers(name, limit=2, before=place(name, 900)) == []
+    assert list_numbers(name, limit=2, before=place(name, 800)) == [29, 28]  # the thread has no such checkpoint
     assert list_numbers(name, limit=2, before=place(name, 4)) == [3, 2]
     assert list_numbers(name, limit=2, filter={"step": 3}) == [3]
     check_limits(name)
@@ -66,22 +69,80 @@ def test_fast_clock_at_another_site(name: str) -> None:
     until(lambda: 39 in list_numbers(name, site=1))
     for site in (0, 1):
         assert len(new_saver(site).branches(thread(name))) == 1
-        assert list_numbers(name, site, limit=2) == [900, 39]
+        assert list_numbers(name, site) == [*reversed(range(3, 40)), 900, 2, 1, 0]
         check_limits(name, site)
+
+
+def test_older_branch_that_arrives_last(name: str) -> None:
+    put_chain(name, range(3))
+    with apart(name):
+        put_chain(name, range(3, 30), site=1)
+        put_chain(name, range(30, 33))
+    until(lambda: 29 in list_numbers(name))
+    put_chain(name, [33])
+    assert list_numbers(name, limit=5) == [33, 32, 31, 30, 29]
+
+
+def test_late_duplicate_of_a_checkpoint(name: str) -> None:
+    """After a failover, the first node's patch arrives behind the writes that the second node took."""
+    put_chain(name, range(30))
+    session = CLIENTS[0].session(name)
+    duplicate = {f"kother{n}": piece for n, piece in enumerate(session.document()["context"]["langgraph"].values())}
+    new_saver().put_writes(place(name, 29), [("note", "late")], "other")
+    put_chain(name, [30])
+    for slots in (duplicate, dict.fromkeys(duplicate)):
+        session.patch({"langgraph": slots})
+    for number in range(12):  # moves the beginning of the last changes over each patch
+        assert [len(one.pending_writes or ()) for one in new_saver().list(thread(name), limit=2)] == [1, 2]
+        session.patch({"other": number})
+
+
+def test_copy_has_the_order_and_the_writes_of_its_source(name: str) -> None:
+    put_chain(name, range(200))
+    new_saver().copy_thread(name, name + "-copy")
+    put_chain(name + "-copy", [200])
+    found = new_saver().list(thread(name + "-copy"), limit=5)
+    assert [one.pending_writes for one in found] == [[("task", "note", number)] for number in range(200, 195, -1)]
+
+
+def test_value_and_message_that_were_stored_long_before_their_replacement(name: str) -> None:
+    graph = builder().compile(checkpointer=new_saver())
+    first = graph.invoke({"messages": [HumanMessage("hello")], "mood": "calm" * 200}, thread(name))["messages"][0]
+    for number in range(10):
+        say(graph, name, f"hello {number}")
+    graph.update_state(thread(name), {"mood": "glad"}, as_node="model")
+    found = new_saver().list(thread(name), limit=2)
+    assert [one.checkpoint["channel_values"]["mood"] for one in found] == ["glad", "calm" * 200]
+    graph.update_state(thread(name), {"messages": [HumanMessage("hullo", id=first.id)]}, as_node="model")
+    found = new_saver().list(thread(name), limit=2)
+    assert [one.checkpoint["channel_values"]["messages"][0].content for one in found] == ["hullo", "hello"]
+
+
+def test_saver_that_has_listed_sees_later_checkpoints_and_writes(name: str) -> None:
+    put_chain(name, range(30))
+    saver = new_saver()
+    assert len(list(saver.list(thread(name), limit=2))) == 2
+    put_chain(name, [30])
+    saver.put_writes(place(name, 29), [("note", "late")], "other")
+    found = list(saver.list(thread(name), limit=2))
+    assert [len(one.pending_writes or ()) for one in found] == [1, 2]
+    assert found == list(new_saver().list(thread(name)))[:2]
 
 
 def test_checkpoint_of_a_subgraph_after_the_root_graph_went_on(name: str) -> None:
     put_chain(name, range(3))
     new_saver().put(place(name, None, "sub:1"), {**empty_checkpoint(), "id": "00900"}, {"parents": {"": "00001"}}, {})
     put_chain(name, range(3, 30))
-    assert list_numbers(name, limit=2) == [900, 29]
+    assert list_numbers(name, limit=2) == [29, 28]
+    assert list_numbers(name, limit=3, before=place(name, 4)) == [3, 900, 2]
 
 
 def test_deleted_and_erased_checkpoints(name: str) -> None:
     saver = new_saver()
     put_chain(name, [900, 901, *range(30)])
     saver._run(name, SaverSteps.delete_runs, ["901", "28"])  # delete_for_runs would read the threads of all tests
-    assert list_numbers(name, limit=3) == [900, 29, 27]
+    assert list_numbers(name, limit=3) == [29, 27, 26]
+    assert list_numbers(name, limit=3, before=place(name, 1)) == [0, 900]
     saver.delete_thread(name)
     put_chain(name, range(3))
     assert list_numbers(name, limit=2) == [2, 1]

@@ -120,6 +120,9 @@ export class Conversation {
     return new Set(known.keys());
   }
 
+  /** The last checkpoint that replaced a message. Those before it need the earlier versions of messages. */
+  lastReplacement() { return this.lines.values().map(({ stored }) => editedBy(stored)).reduce((a, b) => (a > b ? a : b), ""); }
+
   /** @param {string} name */
   line(name) {
     if (!this.lines.has(name)) throw new Lacking(`the session lacks the message ${name} of the checkpoint`);

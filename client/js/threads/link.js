@@ -10,6 +10,7 @@ import { KEY, Lacking } from "./archive.js";
 import { Line } from "./conversation.js";
 import { isLegacy, legacyEntries } from "./legacy.js";
 import { asFirstNamed, isObject } from "./messages.js";
+import { Tail } from "./tail.js";
 import { Draft, Thread, lots } from "./thread.js";
 import { Values } from "./values.js";
 
@@ -25,6 +26,8 @@ import { Values } from "./values.js";
  */
 
 const PAGE = "limit=1000&brief=true&missing=fail"; // a state is whole, or an error
+const CHANGES_PER_CHECKPOINT = 4; // a guess: the checkpoint, the writes of its tasks, and their messages
+const LONGEST_TAIL = 10_000; // changes; beyond that the whole history is read, which a saver then keeps up to date
 const BATCH = { writes: 64, bytes: 1 << 20 };
 const LABEL = "waiting.approval";
 const MOVED = ["version_moved", ...GONE];
@@ -50,6 +53,8 @@ export class Link {
   fits = new WeakMap();
   /** @type {Set<string>} the input checkpoints of runs that a takeover keeps from starting */
   refused = new Set();
+  /** @type {Tail | undefined} of the last list */
+  #tail;
   #setup;
   #inline = false; // see Manner
   #calls = 0;
@@ -63,8 +68,11 @@ export class Link {
     this.thread = new Thread(setup.secret);
   }
 
-  get values() { return new Values(this.thread, this.#setup.serde, this.#setup.plain); }
+  get values() { return this.valuesOf(this.thread); }
   get idle() { return !this.#calls && !this.early.size; }
+
+  /** @param {Thread} thread */
+  valuesOf(thread) { return new Values(thread, this.#setup.serde, this.#setup.plain); }
 
   /**
    * Runs one call after the other.
@@ -127,6 +135,7 @@ export class Link {
   /** The session is gone. Runs that are under way must not bring it back. */
   #forget() {
     for (const id of this.handed) this.erased.add(id);
+    this.#tail = undefined;
     [this.thread, this.early, this.handed] = [new Thread(this.#setup.secret), new Map(), new Set()];
   }
 
@@ -178,7 +187,7 @@ export class Link {
     const { unsentEntries, unsentMessages, legacy } = this.thread, document = await this.#get(), messages = await this.#list();
     if (unsentEntries.size || unsentMessages.size || legacy.size) {
       let same = messages.some(({ id }) => unsentMessages.has(id) || legacy.has(id));
-      for (const name of await this.#readChanges(new Thread(this.#setup.secret))) {
+      for (const name of takeHistory((await this.#readChanges()).changes, new Thread(this.#setup.secret))) {
         if (unsentEntries.delete(name) && this.thread.archive.entry(name).kind !== "value") same = true;
       }
       if (!same && behind) this.thread = new Thread(this.#setup.secret);
@@ -228,31 +237,60 @@ export class Link {
 
   /** Reads the earlier checkpoints, once. From then on refresh sees each new one. */
   async readHistory() {
-    if (this.thread.whole || !this.thread.version) return;
-    await this.#readChanges(this.thread);
-    this.thread.whole = true;
-    await this.refresh(); // the history may have gone beyond the state
+    if (!this.thread.whole && this.thread.version) await this.#readEarlier();
   }
 
-  /** @param {Thread} thread */
-  async #readChanges(thread) {
-    const names = [], lines = new Map();
-    for (let since = "", more = true; more;) {
-      const { changes, next, caught_up: isEnd } = await this.#get(`/changes?${PAGE}&since=${since}`);
-      for (const { type, at, context, message: given } of changes) {
-        const message = given && asFirstNamed(given);
-        names.push(...take(context, thread).map(([, name]) => name));
-        const line = lines.get(message?.id);
-        if (type === "message" && !line) lines.set(message.id, new Line(message));
-        if (type === "edit") line?.revise({ ...line.stored, ...message, role: line.stored.role, edited_at: at });
+  /**
+   * Reads the last changes as the tail, or as the history if the session has no others.
+   * @param {number} [count] of the changes; without it, all
+   */
+  async #readEarlier(count) {
+    const { changes, earlier } = await this.#readChanges(count);
+    if (earlier) {
+      const tail = new Tail(this.thread, this.#setup.secret, count);
+      for (const { context } of changes) tail.noteEntries(take(context, tail));
+      this.#tail = tail;
+    } else {
+      takeHistory(changes, this.thread);
+      [this.thread.whole, this.#tail] = [true, undefined];
+    }
+    await this.refresh(); // the changes may have gone beyond the state
+  }
+
+  /**
+   * Returns the first page, with the changes of all further pages added.
+   * @param {number} [last]
+   */
+  async #readChanges(last) {
+    const first = await this.#get(`/changes?${PAGE}${last ? `&last=${last}` : ""}`);
+    for (let page = first; page.changes.length && !page.caught_up;) {
+      page = await this.#get(`/changes?${PAGE}&since=${page.next}`);
+      first.changes.push(...page.changes);
+    }
+    return first;
+  }
+
+  /**
+   * Reads with ever longer tails until one has enough checkpoints, and at last with the history.
+   * @template T
+   * @param {number} limit how many checkpoints are wanted
+   * @param {(thread: Thread) => Promise<T>} read
+   */
+  async readingNewest(limit, read) {
+    await this.refresh();
+    if (this.#tail?.version !== this.thread.version) this.#tail = undefined;
+    for (let count = CHANGES_PER_CHECKPOINT * (Math.ceil(limit) + 1); count <= LONGEST_TAIL && this.thread.mayUseTail();) {
+      if (!this.#tail || this.#tail.count < count) await this.#readEarlier(count);
+      if (!this.#tail || !this.thread.mayUseTail()) continue;
+      try {
+        return await read(this.#tail);
+      } catch (error) {
+        if (!(error instanceof Lacking)) throw error;
+        count = 4 * this.#tail.count;
       }
-      [since, more] = [next, changes.length > 0 && !isEnd];
     }
-    for (const [name, known] of thread.conversation.lines) {
-      lines.get(name)?.revise(known.stored);
-      known.earlier = (lines.get(name) ?? known).earlier;
-    }
-    return names;
+    await this.readHistory();
+    return read(this.thread);
   }
 
   /**
@@ -345,4 +383,25 @@ function take(context, thread) {
   const slots = context?.[KEY] ?? {};
   if (!isObject(slots)) throw new Error(`the context's key "${KEY}" is reserved for checkpoints`);
   return Object.entries(slots).filter(([, piece]) => piece).map(([key, piece]) => [key, thread.archive.take(piece)]);
+}
+
+/**
+ * Reads the entries and the earlier versions of messages in all changes of a session, and returns the entries' names.
+ * @param {Record<string, any>[]} changes
+ * @param {Thread} thread
+ */
+function takeHistory(changes, thread) {
+  const names = [], lines = new Map();
+  for (const { type, at, context, message: given } of changes) {
+    const message = given && asFirstNamed(given);
+    names.push(...take(context, thread).map(([, name]) => name));
+    const line = lines.get(message?.id);
+    if (type === "message" && !line) lines.set(message.id, new Line(message));
+    if (type === "edit") line?.revise({ ...line.stored, ...message, role: line.stored.role, edited_at: at });
+  }
+  for (const [name, known] of thread.conversation.lines) {
+    lines.get(name)?.revise(known.stored);
+    known.earlier = (lines.get(name) ?? known).earlier;
+  }
+  return names;
 }

@@ -27,7 +27,7 @@ export class Reader {
   /** @type {Set<string>} messages that stay out of the latest state */
   #deferred = new Set();
 
-  /** @param {import("./link.js").Link} link @param {import("./merge.js").Rules} rules */
+  /** @param {Pick<import("./link.js").Link, "id" | "thread" | "values">} link @param {import("./merge.js").Rules} rules */
   constructor({ id, thread, values }, rules) {
     this.id = id;
     this.thread = thread;

@@ -60,7 +60,7 @@ export class Thread {
   /** @param {string} secret */
   constructor(secret) { this.archive = new Archive(secret); }
 
-  /** Orders the entries about one checkpoint, also if the clock of an earlier writer was ahead. */
+  /** Orders an entry after those of the latest state, also if the clock of an earlier writer was ahead. */
   tick() {
     const known = this.live.reduce((most, name) => Math.max(most, this.archive.entry(name).at ?? 0), this.#clock);
     return this.#clock = Math.max(Date.now(), known + 1);
@@ -78,6 +78,25 @@ export class Thread {
     return [...new Set([...live, ...latest].map(placeOf))].filter((at) => !archive.continued.has(at))
       .map((at) => archive.checkpoints.get(at)).sort(latestFirst);
   }
+
+  /** All checkpoints. tick puts a child before its parent, whatever their ids are. */
+  *newestFirst() { yield* [...this.archive.checkpoints.values()].sort((a, b) => b.at - a.at || latestFirst(a, b)); }
+
+  /**
+   * What newestFirst gives after a checkpoint. An id that the thread lacks is compared with the others.
+   * @param {string} id
+   */
+  *olderThan(id) {
+    let passed = false;
+    for (const entry of this.newestFirst()) {
+      if (passed) yield entry;
+      passed ||= entry.id === id;
+    }
+    if (!passed) yield* this.newestFirst().filter((entry) => entry.id < id);
+  }
+
+  /** Whether there is history to read, and the node has all that is known of it. */
+  mayUseTail() { return Boolean(this.version) && !this.whole && !this.unsentEntries.size; }
 
   /** The subgraphs with a memory of their own that have several branches. Those are not merged. */
   splitSubgraphs() {

@@ -182,27 +182,28 @@ class SaverSteps:
     ) -> Steps[list[CheckpointTuple]]:
         given = config["configurable"] if config else {}
         last = get_checkpoint_id(before) if before else None
+
+        def read(thread: Thread) -> list[CheckpointTuple]:
+            values = Values(thread.archive, thread.conversation, self.serde)
+            reader, found = Reader(self.link.home.id, thread, values, self.rules), list[CheckpointTuple]()
+            for entry in thread.older_than(last) if last else thread.newest_first():
+                ns, id = place_of(entry)
+                wanted = given.get("checkpoint_ns", ns), given.get("checkpoint_id") or id
+                if (ns, id) != wanted or (ns, id) in thread.archive.deleted:
+                    continue
+                metadata = values.decode(entry["metadata"])
+                if all(metadata.get(name) == value for name, value in filter.items()):
+                    found.append(reader.stored(entry))
+                if len(found) == limit:
+                    break
+            return found
+
         try:
-            yield from self._read_all()
+            return (yield from self.link.reading_newest(limit, read))
         except Foreign:
             if "thread_id" in given:
                 raise
             return []  # none of this saver's threads
-        found: list[CheckpointTuple] = []
-        for entry in self.thread.archive.history():
-            ns, id = place_of(entry)
-            if limit is not None and len(found) >= limit:
-                break
-            if (
-                ns != given.get("checkpoint_ns", ns)
-                or id != (given.get("checkpoint_id") or id)
-                or (last and id >= last)
-            ):
-                continue
-            metadata = self.values.decode(entry["metadata"])
-            if all(metadata.get(name) == value for name, value in filter.items()):
-                found.append(self.reader.stored(entry))
-        return found
 
     def put(
         self, config: RunnableConfig, checkpoint: Checkpoint, metadata: CheckpointMetadata, changed: ChannelVersions

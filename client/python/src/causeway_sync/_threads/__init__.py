@@ -6,7 +6,7 @@ except lists of numbers, it stores only the new items.
 
 Earlier checkpoints are in the session's changes. Nodes keep them until they are pruned, and likewise the files of
 large values under keys that begin with k. A new worker reads the context and the messages. It reads the changes only
-for the history, time travel, a merge or a DeltaChannel.
+for the history, time travel, a merge or a DeltaChannel. For a list with a limit it reads the last changes; see `tail`.
 
 To prune, the checkpointer writes all that it keeps under keys with a new prefix, removes all earlier keys again, and
 then sets and removes the key prune-PREFIX. Nodes free the earlier patches that have only checkpoints and no key with

@@ -116,6 +116,10 @@ class Conversation:
             raise Lacking(f"the session lacks the message {name} of the checkpoint")
         return self.lines[name]
 
+    def last_replacement(self) -> str:
+        """The last checkpoint that replaced a message. Those before it need the earlier versions of messages."""
+        return max((_edited_by(line.stored) for line in self.lines.values()), default="")
+
     def parent(self, name: str) -> str | None:
         return self.line(name).stored.get("parent")
 

@@ -19,10 +19,13 @@ from . import legacy
 from .archive import KEY, Lacking, Place, text_of
 from .conversation import Line
 from .messages import Stored, as_first_named
+from .tail import Tail
 from .thread import Draft, Thread, Write, lots
 from .writer import Task
 
 PAGE: dict[str, str | int] = {"limit": 1000, "brief": "true", "missing": "fail"}  # a state is whole, or an error
+CHANGES_PER_CHECKPOINT = 4  # a guess: the checkpoint, the writes of its tasks, and their messages
+LONGEST_TAIL = 10_000  # changes; beyond that the whole history is read, which a saver then keeps up to date
 BATCH = 64, 1 << 20  # writes and characters
 MOVED = ("version_moved", "session_away", *MISSING)
 REFUSED = ("tool_call_unknown", "tool_call_answered", "scope_missing", "role_not_allowed")
@@ -46,15 +49,23 @@ class Link:
     def __init__(self, home: Home, secret: bytes) -> None:
         self.home, self.secret = home, secret
         self.thread = Thread(secret)
+        self.tail: Tail | None = None  # of the last list
         self.early: dict[Place, list[Task]] = {}  # writes that came before their checkpoint
         self.handed: set[str] = set()  # the checkpoints from which runs may be going on
         self.erased: set[str] = set()  # those of them that belong to an erased session
         self.resumed: dict[str, Any] = {}  # the values of resumes, by the keys of their asks
         self.inline = False  # see `Draft`
 
+    @property
+    def size(self) -> int:
+        """The characters that the link remembers, about."""
+        tail = self.tail  # a call in another thread may drop the tail
+        return self.thread.archive.size + self.thread.conversation.size + (tail.archive.size if tail else 0)
+
     def forget(self) -> None:
         """The session is gone. Runs that are under way must not bring it back."""
         self.erased |= self.handed
+        self.tail = None
         self.thread, self.early, self.handed, self.resumed = Thread(self.secret), {}, set(), {}
 
     def refresh(self) -> Steps[None]:
@@ -113,7 +124,7 @@ class Link:
         document = (yield from calls.core.call(replace(calls.call("GET"), opens=carries))).value
         messages = yield from self._list(calls)
         if carries:
-            names = yield from self._read_changes(calls, Thread(self.secret))
+            names = self._take_history((yield from self._read_changes(calls))["changes"], Thread(self.secret))
             ids = {one["id"] for one in messages}
             shared = any(known.archive.entries[name]["kind"] != "value" for name in names & known.unsent_entries)
             if shared or ids & {*known.unsent_messages, *known.legacy_messages}:
@@ -174,25 +185,40 @@ class Link:
     def read_history(self) -> Steps[None]:
         """Reads the earlier checkpoints, once. From then on `refresh` sees each new one."""
         if not self.thread.whole and self.thread.version:
-            calls = yield from self.home.locate()
-            yield from self._read_changes(calls, self.thread)
-            self.thread.whole = True
-            yield from self.refresh()  # the history may have gone beyond the state
+            yield from self._read_earlier(None)
 
-    def _read_changes(self, calls: SessionCalls, thread: Thread) -> Steps[set[str]]:
+    def _read_earlier(self, count: int | None) -> Steps[None]:
+        """Reads the last ``count`` changes as the tail, or as the history if the session has no others."""
+        found = yield from self._read_changes((yield from self.home.locate()), count)
+        if count and found.get("earlier"):
+            tail = Tail(self.thread, count)
+            for change in found["changes"]:
+                tail.note_entries(self._take(change.get("context"), tail))
+            self.tail = tail
+        else:
+            self._take_history(found["changes"], self.thread)
+            self.thread.whole, self.tail = True, None
+        yield from self.refresh()  # the changes may have gone beyond the state
+
+    def _read_changes(self, calls: SessionCalls, last: int | None = None) -> Steps[dict[str, Any]]:
+        """Returns the first page, with the changes of all further pages added."""
+        first: dict[str, Any] = yield from calls.ask("GET", "changes", query={"last": last, **PAGE})
+        page = first
+        while page["changes"] and not page.get("caught_up"):
+            page = yield from calls.ask("GET", "changes", query={"since": page["next"], **PAGE})
+            first["changes"] += page["changes"]
+        return first
+
+    def _take_history(self, changes: list[dict[str, Any]], thread: Thread) -> set[str]:
         names: set[str] = set()
         lines: dict[str, Line] = {}
-        since, more = "", True
-        while more:
-            page: dict[str, Any] = yield from calls.ask("GET", "changes", query={"since": since, **PAGE})
-            since, more = page["next"], bool(page["changes"]) and not page.get("caught_up")
-            for change in page["changes"]:
-                names.update(self._take(change.get("context"), thread).values())
-                message = as_first_named(change.get("message", {}))
-                if change["type"] == "message":
-                    lines.setdefault(message["id"], Line(message))
-                elif change["type"] == "edit" and (line := lines.get(message["id"])):
-                    line.revise({**line.stored, **message, "role": line.stored["role"], "edited_at": change["at"]})
+        for change in changes:
+            names.update(self._take(change.get("context"), thread).values())
+            message = as_first_named(change.get("message", {}))
+            if change["type"] == "message":
+                lines.setdefault(message["id"], Line(message))
+            elif change["type"] == "edit" and (line := lines.get(message["id"])):
+                line.revise({**line.stored, **message, "role": line.stored["role"], "edited_at": change["at"]})
         for name, line in lines.items():
             if known := thread.conversation.lines.get(name):
                 line.revise(known.stored)
@@ -206,6 +232,23 @@ class Link:
         except Lacking:
             yield from self.read_history()
         return read()
+
+    def reading_newest[T](self, limit: int | None, read: Callable[[Thread], T]) -> Steps[T]:
+        """Calls ``read`` with ever longer tails until one has ``limit`` checkpoints, and at last with the history."""
+        yield from self.refresh()
+        if self.tail and self.tail.version != self.thread.version:
+            self.tail = None
+        count = LONGEST_TAIL + 1 if limit is None else CHANGES_PER_CHECKPOINT * (limit + 1)
+        while count <= LONGEST_TAIL and self.thread.may_use_tail():
+            if not self.tail or self.tail.count < count:
+                yield from self._read_earlier(count)
+            if self.tail and self.thread.may_use_tail():
+                try:
+                    return read(self.tail)
+                except Lacking:
+                    count = 4 * self.tail.count
+        yield from self.read_history()
+        return read(self.thread)
 
     def commit(self, plan: Callable[[Draft], None], continues: str | None = None) -> Steps[None]:
         """Stores what ``plan`` drafts. If the session has changed, it is read, and ``plan`` is called again."""

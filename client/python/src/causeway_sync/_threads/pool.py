@@ -68,7 +68,7 @@ class Pool:
         return link, ahead, leave
 
     def _trim(self) -> None:
-        sizes = {id: link.thread.archive.size + link.thread.conversation.size for id, link in self.links.items()}
+        sizes = {id: link.size for id, link in self.links.items()}
         total = sum(sizes.values())
         for id, size in sizes.items():
             if total <= MOST_SIZE and len(self.links) < MOST_THREADS:

@@ -76,7 +76,7 @@ class Thread:
             self.pruned = set(self.archive.deleted)
 
     def tick(self) -> int:
-        """Orders the entries about one checkpoint, also if the clock of an earlier writer was ahead."""
+        """Orders an entry after those of the latest state, also if the clock of an earlier writer was ahead."""
         known = (self.archive.entries[name].get("at", 0) for name in self.live)
         self._clock = max(time.time_ns() // 1_000_000, self._clock + 1, max(known, default=0) + 1)
         return self._clock
@@ -90,6 +90,22 @@ class Thread:
         if old := old - archive.deleted:  # earlier releases did not tell a cut from time travel: the latest counts
             places.add(max(old | places))
         return [archive.checkpoints[one] for one in sorted(places - archive.continued - archive.deleted, reverse=True)]
+
+    def newest_first(self) -> Iterator[Entry]:
+        """All checkpoints, also deleted ones. `tick` puts a child before its parent, whatever their ids are."""
+        return iter(sorted(self.archive.checkpoints.values(), key=lambda one: (one["at"], one["id"]), reverse=True))
+
+    def older_than(self, id: str) -> Iterator[Entry]:
+        """What `newest_first` gives after a checkpoint. An id that the thread lacks is compared with the others."""
+        entries = self.newest_first()
+        for entry in entries:
+            if entry["id"] == id:
+                return entries
+        return (entry for entry in self.newest_first() if entry["id"] < id)
+
+    def may_use_tail(self) -> bool:
+        """Whether there is history to read, and the node has all that is known of it."""
+        return bool(self.version) and not self.whole and not self.unsent_entries
 
     def split_subgraphs(self) -> set[str]:
         """The subgraphs with a memory of their own that have several branches. Those are not merged."""
