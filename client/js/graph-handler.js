@@ -28,7 +28,7 @@ const KEEP_MODEL = {
 /** @type {typeof import("./langgraph.js").graphHandler} */
 export const graphHandler = (given, { context, config = {}, streams, resume } = {}) => {
   const graph = given.graph ?? given; // an agent of LangChain wraps its graph
-  const { client, prefix, channel, publish, keepApprovals, attend, nextStep } = graph.checkpointer?.[INSIDE] ?? {};
+  const { client, prefix, channel, publish, keepApprovals, attend, nextStep, waitForCalls } = graph.checkpointer?.[INSIDE] ?? {};
   if (!channel) throw new TypeError("compile the graph with a CausewaySaver that has a channel for messages");
   if (!Object.keys(graph.channels).some((name) => name.startsWith(TRIGGER))) {
     throw new TypeError(`the graph lacks the channels ${TRIGGER}: use a StateGraph, and a version of @langchain/langgraph that @causeway-sync/client declares`);
@@ -43,9 +43,14 @@ export const graphHandler = (given, { context, config = {}, streams, resume } = 
 
   async function run(turn, input, options) {
     const { callbacks } = mergeConfigs({ callbacks: config.callbacks }, { callbacks: [KEEP_MODEL] });
-    for await (const [message, about] of await given.stream(input, { ...config, ...options, callbacks, context: context?.(turn), signal: turn.signal, streamMode: "messages" })) {
-      const nested = about.langgraph_checkpoint_ns?.includes("|");
-      if (message.type === "ai" && isChunk(message) && !nested && speaks(about.langgraph_node)) turn.write(message.text);
+    try {
+      for await (const [message, about] of await given.stream(input, { ...config, ...options, callbacks, context: context?.(turn), signal: turn.signal, streamMode: "messages" })) {
+        const nested = about.langgraph_checkpoint_ns?.includes("|");
+        if (message.type === "ai" && isChunk(message) && !nested && speaks(about.langgraph_node)) turn.write(message.text);
+      }
+    } finally {
+      // An aborted stream ends before its checkpoints are stored. The next agent must not run beside those writes.
+      if (turn.signal.aborted) await waitForCalls(options.configurable.thread_id);
     }
   }
 

@@ -71,6 +71,7 @@ export class CausewaySaver extends BaseCheckpointSaver {
       client, prefix, channel: messages, publish, keepApprovals,
       sessionOf: (id) => this.#with(id, (link) => link.opened()),
       attend: (id, question, atBreakpoint) => this.#with(id, (link) => this.#attend(link, question, atBreakpoint)),
+      waitForCalls: (id) => this.#links.get(textOfId(id))?.waitForCalls(),
       hasStored: (id, message) => this.#with(id, async (link) => link.thread.conversation.lines.has(nameOf(message))),
       nextStep: (id, policy) => this.#with(id, (link) => this.#recorder(link).nextStep(policy)),
       decided: (id, call, message) => this.#with(id, async (link) =>

@@ -194,6 +194,25 @@ for (const keepApprovals of [true, false]) {
   });
 }
 
+test("serve ends only when the saver of a stopped run has stopped writing", async (t) => {
+  const id = crypto.randomUUID(), client = clientOf(edges[0]), session = clientOf(edges[0]).session(id), call = client.call.bind(client), stop = new AbortController();
+  let callsUnderWay = 0, callsBegun = 0;
+  t.mock.method(client, "call", async (method, path, options) => {
+    callsBegun++;
+    callsUnderWay++;
+    if (path.endsWith("/batch")) stop.abort();
+    return call(method, path, options).finally(() => callsUnderWay--);
+  });
+  await session.open({ labels: { test: id } });
+  await session.append({ id: "q", role: "user", content: "4750 mg, please." });
+  const graph = /** @type {any} */ (build("tool", {}, { client }));
+  await serve(clientOf(edges[0]), graphHandler(graph), { label: `test=${id}`, signal: stop.signal });
+  const callsAtEnd = callsBegun;
+  assert.equal(callsUnderWay, 0);
+  await session.document(); // gives a further write of the saver the time to begin
+  assert.equal(callsBegun, callsAtEnd);
+});
+
 test("during a takeover the tool runs and the model does not", async (t) => {
   await Promise.all(["review", "per_call"].map(async (form) => {
     const { chats, agent, finished } = await paused(t, form, { count: VERDICTS.length });

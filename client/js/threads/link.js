@@ -1,7 +1,7 @@
 // Reads and writes the session of one thread.
 
 import { randomUUID } from "node:crypto";
-import { setTimeout as sleep } from "node:timers/promises";
+import { setImmediate, setTimeout as sleep } from "node:timers/promises";
 import { GONE, codeOf } from "../adapter.js";
 import { Problem, Unavailable, takenOver } from "../causeway.js";
 import { partsFor } from "../file-parts.js";
@@ -84,6 +84,14 @@ export class Link {
     const done = this.#last.then(call).finally(() => this.#calls--);
     this.#last = Promise.allSettled([done]);
     return done;
+  }
+
+  /** Waits until no call is left. LangGraph hands over its next checkpoint only after the last one is stored. */
+  async waitForCalls() {
+    do {
+      await this.#last;
+      await setImmediate();
+    } while (this.#calls);
   }
 
   #session() { return locate(this.#setup.client, this.#setup.prefix + this.id); }
