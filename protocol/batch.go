@@ -74,5 +74,6 @@ func (e *Edge) batchRefused(at Instant, f *upFeed) {
 // node writes a batch to several files, so a power cut before its answer can leave a hole. Several core nodes have the batch
 // in their Raft log. Until the attach is answered, the edge does not know how many there are.
 func (e *Edge) doubtsLastFrame(f *upFeed, last vclock.Seq) bool {
-	return !e.cfg.UploadOnly && e.all < 2 && last > f.atStores()
+	isCoreNode := e.cfg.UploadOnly || e.cfg.Peer // its ops reach stores without the stream, so a receipt proves nothing
+	return !isCoreNode && e.all < 2 && last > f.atStores()
 }
