@@ -30,6 +30,16 @@ func (t *shownBranches) has(slot uint64) bool {
 	return i < len(t.kept) && t.kept[i].From <= slot
 }
 
+// ShownSlots returns a function that reports whether the message at a slot is outside all replaced branches.
+func ShownSlots(r session.Reader, space, sessionID string, m *session.Head) (func(slot uint64) bool, error) {
+	v := modelView{Reading: views.Read(r, space, sessionID, m)}
+	if err := v.loadTree(0, 0); err != nil {
+		return nil, err
+	}
+	shown, err := v.shownBranches(0)
+	return shown.has, err
+}
+
 // loadTree sets v.tree to an ending of the timeline within so many runs if there is one, or else to the whole timeline. It leaves
 // v.tree empty if the view needs no tree. through is 0, or a slot that the tree must have.
 func (v *modelView) loadTree(runs int, through uint64) error {
