@@ -5,6 +5,8 @@ import { takenOver } from "./causeway.js";
 import { lastHumanReply, openQuestions } from "./questions.js";
 
 export const WINDOW = 100; // messages at the end of a conversation in which questions are looked for
+/** Begins the retry of a question that waits for open approvals. The label can outlast those approvals: after a redaction, or if two sites have each closed one. */
+export const AFTER_APPROVALS = "after-approvals-";
 
 /** The entries of "causeway_unanswered", by question. Any client can write to the context, so malformed ones are left out. */
 export function marks({ context }) {
@@ -35,7 +37,7 @@ export function questionBefore(message, messages) {
 }
 
 /** A question from before `oldest` is overdue. */
-export function agendaOf(document, messages, oldest) {
+export function agendaOf(document, messages, oldest, hasOpenApproval = false) {
   const agenda = {
     answer: [], // questions for the handler
     overdue: [], // questions to mark, unless a handler has dealt with them
@@ -51,7 +53,8 @@ export function agendaOf(document, messages, oldest) {
     known.delete(question.id);
     agenda.failed ||= Boolean(mark?.reason);
     if (pendingRetry(mark)) {
-      const postponed = !mark.reason && document.labels["waiting.approval"] === "yes";
+      const released = mark.retry.startsWith(AFTER_APPROVALS) && !hasOpenApproval;
+      const postponed = !mark.reason && document.labels["waiting.approval"] === "yes" && !released;
       if (!takeover && !postponed) agenda.answer.push(question);
     } else if (recent && !mark?.tried && mark?.reason !== "failed") (takeover ? agenda.held : agenda.answer).push(question);
     else if (!mark) agenda.overdue.push(question);

@@ -81,7 +81,7 @@ export const graphHandler = (given, { context, config = {}, streams, resume } = 
     if (keepApprovals && !hasBreakpoints) await removeStaleLabel(turn, getState);
     const standing = keepApprovals && await look(), state = await getState();
     if (standing && (standing.waits || standing.read && !state.tasks.length)) return "";
-    const paused = state.tasks.some(({ interrupts }) => interrupts?.length) || atBreakpoint(graph, state);
+    const paused = state.tasks.some(({ interrupts }) => interrupts?.length) || atBreakpoint(graph, state) || Boolean(standing?.dropped);
     const later = after(state.values[channel], turn.question.id);
     if (!standing && paused && state.metadata?.turn === turn.id) await look(); // an agent may have died before it asked for the approval
     if (!standing && later.length && (paused || !state.tasks.length && later.some(isAnswer))) return ""; // an earlier run has seen the question

@@ -1,6 +1,7 @@
 // A checkpointer of LangGraph.js that keeps each thread as a conversation in causeway: see docs/integrate/langgraph.md.
 
 import { BaseCheckpointSaver, INTERRUPT, RESUME, copyCheckpoint, getCheckpointId } from "@langchain/langgraph-checkpoint";
+import { AFTER_APPROVALS } from "./agenda.js";
 import { INSIDE } from "./graph-handler.js";
 import { textOfId } from "./names.js";
 import { takenOverError } from "./takeover.js";
@@ -270,12 +271,15 @@ export class CausewaySaver extends BaseCheckpointSaver {
    */
   async #attend(link, question, atBreakpoint) {
     await link.refresh();
-    if (link.thread.heads("").some((head) => link.thread.archive.interrupts(head).length)) {
-      await this.#recorder(link).ask(true).catch(unlisted(link));
-      if (await this.#recorder(link).isDropped()) return { waits: false, read: false };
+    const recorder = this.#recorder(link);
+    if (link.thread.heads("").some((head) => link.thread.archive.interrupts(head).length)) await recorder.ask(true).catch(unlisted(link));
+    const known = await recorder.readIfAsked(), hasOpen = known.some(({ outcome }) => !outcome);
+    if (await recorder.isDropped(known)) {
+      if (!hasOpen) await link.label(false); // during the next run, a label that is left would count as a breakpoint
+      return { waits: false, read: false, dropped: true };
     }
     const waits = await this.#relabel(link, atBreakpoint);
-    if (waits && this.#rules.keepApprovals && link.thread.labelled) await link.defer(question);
+    if (waits && this.#rules.keepApprovals && link.thread.labelled) await link.defer(question, hasOpen ? AFTER_APPROVALS : "");
     return { waits, read: await link.reading(() => wasRead(this.#reader(link), question)) };
   }
 

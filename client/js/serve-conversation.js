@@ -31,6 +31,8 @@ const progressOf = ({ question = "", retry = "" }) =>
 /** Stands for all that the handler gets to resume a run. */
 const resumeKey = (approvals, document) => JSON.stringify([approvals, takenOver(document)]);
 
+const hasApprovalLabel = ({ labels }) => labels["waiting.approval"] === "yes";
+
 const same = (a) => (b) => a.question === b.question && a.retry === b.retry;
 
 export class Conversation {
@@ -95,7 +97,6 @@ export class Conversation {
   #post(rest, body, key = undefined, brief = false) { return this.#agent.call("POST", this.#path + rest, { body, key, brief }); }
   #history(last = undefined) { return this.#agent.retry((signal) => readHistory(this.#agent.client, this.#session, { last, signal })); }
   #mine({ claim }) { return claim?.by === this.#settings.name; }
-  #awaitsDecisions({ labels }) { return this.#settings.resumes && labels["waiting.approval"] === "yes"; }
 
   #served(document) {
     const [key, value] = (this.#settings.label ?? "").split(/=(.*)/s);
@@ -103,15 +104,15 @@ export class Conversation {
   }
 
   /** Reads the messages, and brings the marks and the labels up to date. */
-  async #review(document) {
+  async #review(document, approvals) {
     const { maxAge } = this.#settings, tail = await this.#history(WINDOW);
     const beyond = tail.length === WINDOW && followed(document).some((id) => tail.every((message) => message.id !== id));
-    const agenda = agendaOf(document, beyond ? await this.#history() : tail, Date.now() - maxAge);
+    const agenda = agendaOf(document, beyond ? await this.#history() : tail, Date.now() - maxAge, approvals.length > 0);
     if (agenda.stale.length) await this.#writeMarks(Object.fromEntries(agenda.stale.map((id) => [id, null])));
     for (const reason of ["failed", "handoff"]) await this.#agent.retry(() => this.#session.setWaiting(reason, agenda[reason], document));
     if (agenda.failed || agenda.handoff) this.#agent.listed.set(this.#session.id, Math.min(...agenda.held.map(({ at }) => Date.parse(at))) + maxAge);
-    // A decision is a change of the type "complete", which wakes only a session that is active or listed.
-    else if (this.#awaitsDecisions(document)) this.#agent.listed.set(this.#session.id, Infinity);
+    // A decision or a redaction wakes only a session that is active or listed.
+    else if (hasApprovalLabel(document)) this.#agent.listed.set(this.#session.id, Infinity);
     return agenda;
   }
 
@@ -120,9 +121,10 @@ export class Conversation {
     this.#agent.listed.delete(this.#session.id);
     const { grace, patience } = this.#settings, document = await this.#get();
     if (!this.#served(document)) return undefined;
-    const { answer, overdue } = await this.#review(document), known = marks(document);
-    const approvals = await this.#decided(document);
-    if (approvals.length && this.#resumed !== resumeKey(approvals, document)) return this.#resume(approvals, document);
+    const approvals = await this.#readOpenApprovals(document);
+    const { answer, overdue } = await this.#review(document, approvals), known = marks(document);
+    const decided = approvals.length > 0 && approvals.every(({ decision }) => decision);
+    if (this.#settings.resumes && decided && this.#resumed !== resumeKey(approvals, document)) return this.#resume(approvals, document);
     const work = [...answer, ...overdue]
       .map((message) => ({ message, question: message.id, retry: pendingRetry(known.get(message.id)), overdue: overdue.includes(message) }));
     this.#settled = this.#settled.filter((one) => work.some(same(one)));
@@ -139,11 +141,9 @@ export class Conversation {
     return 0;
   }
 
-  /** The open approvals, if all of them have a decision. */
-  async #decided(document) {
-    if (!this.#awaitsDecisions(document)) return [];
-    const approvals = await this.#agent.retry((signal) => approvalsOf(this.#session, true, { signal, timeout: 0 })) ?? [];
-    return approvals.every(({ decision }) => decision) ? approvals : [];
+  async #readOpenApprovals(document) {
+    if (!hasApprovalLabel(document)) return [];
+    return await this.#agent.retry((signal) => approvalsOf(this.#session, true, { signal, timeout: 0 })) ?? [];
   }
 
   /** Gives the handler a turn for the decisions. Its claim is never completed: the outcomes end the work. */

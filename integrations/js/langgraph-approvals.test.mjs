@@ -194,6 +194,22 @@ for (const keepApprovals of [true, false]) {
   });
 }
 
+for (const hasPassed of [false, true]) {
+  for (const redacts of [false, true]) {
+    test(`a deferred question is answered when the last approval is closed; interrupt passed: ${hasPassed}, redaction: ${redacts}`, async (t) => {
+      const { session, ordered, agent, graphAt, untilAll } = await paused(t, "batched"), [asked] = await session.approvals();
+      const config = { configurable: { thread_id: session.id }, interruptBefore: ["tools"] };
+      if (hasPassed) await graphAt(0).invoke(new Command({ resume: { decisions: [{ type: "approve" }] } }), config);
+      agent();
+      await session.append({ id: "later", role: "user", content: "Hello?" });
+      await untilAll(async () => /** @type {any} */ ((await session.document()).context).causeway_unanswered?.later);
+      await (redacts ? session.redact(asked.message) : session.closeApproval(asked.call, "dropped"));
+      await untilAll(async () => await lastText(session) === "Said: Hello?" && !await listed(session));
+      assert.deepEqual(ordered, []);
+    });
+  }
+}
+
 test("serve ends only when the saver of a stopped run has stopped writing", async (t) => {
   const id = crypto.randomUUID(), client = clientOf(edges[0]), session = clientOf(edges[0]).session(id), call = client.call.bind(client), stop = new AbortController();
   let callsUnderWay = 0, callsBegun = 0;

@@ -379,12 +379,16 @@ def test_a_program_cannot_resume_against_a_refusal(name: str) -> None:
     assert till.ran == []
 
 
+@pytest.mark.parametrize("is_deferred", [False, True])
 @pytest.mark.parametrize("redacts", [False, True])
-def test_an_approval_that_nobody_can_decide_holds_up_no_question(name: str, redacts: bool) -> None:
+def test_an_approval_that_nobody_can_decide_holds_up_no_question(name: str, redacts: bool, is_deferred: bool) -> None:
     till, chat = Till(), CLIENTS[0].session(name)
     with served(name, GraphHandler(till.graph("batched", keeper()))):
         say_and_wait(name, "pay:1")
-        say(name, "hello")
+        if is_deferred:
+            say_and_wait(name, "hello")
+        else:
+            say(name, "hello")
         (asked,) = waiting(name)
         if redacts:
             chat.redact(asked["message"])
@@ -393,6 +397,36 @@ def test_an_approval_that_nobody_can_decide_holds_up_no_question(name: str, reda
         until(lambda: "done" in shown(name) and not listed(name))
     assert till.ran == []
     till.check_prompts()
+
+
+@pytest.mark.parametrize("redacts", [False, True])
+def test_a_run_that_has_passed_its_interrupt_ends_with_its_approval(name: str, redacts: bool) -> None:
+    till, chat = Till(), CLIENTS[0].session(name)
+    graph = till.graph("batched", keeper())
+    with served(name, GraphHandler(graph)):
+        say_and_wait(name, "pay:1")
+        (asked,) = waiting(name)
+        graph.invoke(Command(resume={"decisions": [{"type": "approve"}]}), thread(name), interrupt_before=["tools"])
+        say_and_wait(name, "hello")
+        if redacts:
+            chat.redact(asked["message"])
+        else:
+            chat.close_approval(asked["call"], "dropped")
+        until(lambda: "done" in shown(name) and not listed(name))
+    assert till.ran == []
+
+
+def test_a_question_is_answered_after_two_sites_have_each_dropped_one_approval(name: str) -> None:
+    till = Till()
+    with served(name, GraphHandler(till.graph("batched", keeper()))):
+        CLIENTS[0].session(name).append({"id": "q", "role": "user", "content": "pay:1 pay:2"})
+        asked = waiting(name, 2)
+        say_and_wait(name, "hello")
+        with apart(name):
+            for client, approval in zip(CLIENTS, asked, strict=True):
+                client.session(name).close_approval(approval["call"], "dropped")
+        until(lambda: "done" in shown(name) and not listed(name))
+    assert till.ran == []
 
 
 def test_new_input_drops_an_approval(name: str) -> None:

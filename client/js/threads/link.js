@@ -124,11 +124,12 @@ export class Link {
   }
 
   /**
-   * Has serve ask a question again when the label has gone.
+   * Has serve ask a question again when the wait is over.
    * @param {string} question
+   * @param {string} prefix of the retry
    */
-  async defer(question) {
-    await this.#call("PATCH", `sessions/${encodeURIComponent((await this.#session()).id)}/context`, { causeway_unanswered: { [question]: { retry: randomUUID() } } });
+  async defer(question, prefix = "") {
+    await this.#call("PATCH", `sessions/${encodeURIComponent((await this.#session()).id)}/context`, { causeway_unanswered: { [question]: { retry: prefix + randomUUID() } } });
   }
 
   async erase() {

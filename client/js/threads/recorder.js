@@ -28,10 +28,23 @@ export class Recorder {
     return (await this.#link.reading(() => Promise.all(paused(this.#reader).map((entry) => requestsOf(this.#reader, entry, approvals))))).flat();
   }
 
-  /** Whether nobody can decide the thread's interrupts, because a redaction or staff closed their approvals. */
-  async isDropped() {
-    const known = await approvalsOf(await this.#link.opened()) ?? [], requests = await this.#pending(known), closed = known.filter(({ outcome }) => outcome);
-    return requests.length > 0 && requests.every(({ ask }) => closed.some(namedBy(ask)));
+  /** All approvals of the session, if an unfinished run is at an interrupt or has passed one. */
+  async readIfAsked() {
+    const { thread } = this.#link;
+    if (!thread.heads("").some((head) => head.decided || thread.archive.interrupts(head).length)) return [];
+    return await approvalsOf(await this.#link.opened()) ?? [];
+  }
+
+  /**
+   * Whether no decision can bring the run on, because a redaction or staff closed its approvals.
+   * @param {Approval[]} known
+   */
+  async isDropped(known) {
+    const closed = known.filter(({ outcome }) => outcome);
+    if (!closed.length) return false;
+    const requests = await this.#pending(known);
+    if (!requests.length) return closed.length === known.length && known.at(-1).outcome.state === "dropped"; // the run has passed its interrupt
+    return requests.every(({ ask }) => closed.some(namedBy(ask)));
   }
 
   /**

@@ -9,6 +9,9 @@ from ._types import Document, Message
 from ._waiting import marks, pending_retry
 
 WINDOW = 100  # messages at the end of a conversation in which questions are looked for
+# Begins the retry of a question that waits for open approvals. The label can outlast those approvals: after a
+# redaction, or if two sites have each closed one.
+AFTER_APPROVALS = "after-approvals-"
 
 
 @dataclass
@@ -43,7 +46,9 @@ def question_before(message: str, messages: Sequence[Message]) -> Message | None
     return next((one for one in earlier if one["role"] == "user"), next(iter(earlier), None))
 
 
-def agenda_of(document: Document, messages: Sequence[Message], oldest: float) -> Agenda:
+def agenda_of(
+    document: Document, messages: Sequence[Message], oldest: float, has_open_approval: bool = False
+) -> Agenda:
     """A question from before ``oldest`` is overdue."""
     agenda, known, takeover = Agenda(), marks(document), taken_over(document)
     counted = followed(document) | {message["id"] for message in messages[-WINDOW:]}
@@ -51,7 +56,8 @@ def agenda_of(document: Document, messages: Sequence[Message], oldest: float) ->
         mark, recent = known.pop(question["id"], {}), moment(question["at"]) > oldest
         agenda.failed |= "reason" in mark
         if pending_retry(mark):
-            postponed = "reason" not in mark and document["labels"].get("waiting.approval") == "yes"
+            released = mark["retry"].startswith(AFTER_APPROVALS) and not has_open_approval
+            postponed = "reason" not in mark and document["labels"].get("waiting.approval") == "yes" and not released
             if not takeover and not postponed:
                 agenda.answer.append(question)
         elif recent and "tried" not in mark and mark.get("reason") != "failed":

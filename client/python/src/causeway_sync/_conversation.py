@@ -95,12 +95,12 @@ class Conversation:
         labelled = not key or document["labels"].get(key) == value
         return labelled and document["state"] != "ended"
 
-    async def review(self, document: Document) -> Agenda:
+    async def review(self, document: Document, approvals: list[Approval]) -> Agenda:
         """Reads the messages, and brings the marks and the labels up to date."""
         messages = await self.session.history(WINDOW)
         if len(messages) == WINDOW and followed(document) - {message["id"] for message in messages}:
             messages = await self.session.history()
-        agenda = agenda_of(document, messages, time.time() - self.settings.max_age)
+        agenda = agenda_of(document, messages, time.time() - self.settings.max_age, has_open_approval=bool(approvals))
         if agenda.stale:
             await self.write_marks(dict.fromkeys(agenda.stale))
         await self.session._run(set_waiting(self.session._calls, "failed", agenda.failed, document))
@@ -108,6 +108,8 @@ class Conversation:
         if agenda.failed or agenda.handoff:
             asked = min((moment(q["at"]) for q in agenda.held), default=math.inf)
             self.agent.listed[self.session.id] = asked + self.settings.max_age
+        elif document["labels"].get("waiting.approval") == "yes":
+            self.agent.listed[self.session.id] = math.inf  # a decision or a redaction wakes only a listed session
         return agenda
 
     async def step(self) -> float | None:
@@ -116,9 +118,10 @@ class Conversation:
         document = await self.document()
         if not self.served(document):
             return None
-        agenda, known = await self.review(document), marks(document)
-        approvals = await self.decided(document)
-        if approvals and self.resumed != (approvals, taken_over(document)):
+        approvals = await self.read_open_approvals(document)
+        agenda, known = await self.review(document, approvals), marks(document)
+        decided = approvals and all("decision" in one for one in approvals)
+        if self.settings.resumes and decided and self.resumed != (approvals, taken_over(document)):
             return await self.resume(approvals, document)
         work = {(q["id"], pending_retry(known.get(q["id"], {}))): q for q in agenda.answer + agenda.overdue}
         self.settled &= work.keys()
@@ -143,13 +146,10 @@ class Conversation:
             return await self.answer(work[key], document, tool)
         return 0
 
-    async def decided(self, document: Document) -> list[Approval]:
-        """The open approvals, if all of them have a decision."""
-        if not self.settings.resumes or document["labels"].get("waiting.approval") != "yes":
+    async def read_open_approvals(self, document: Document) -> list[Approval]:
+        if document["labels"].get("waiting.approval") != "yes":
             return []
-        self.agent.listed.setdefault(self.session.id, math.inf)  # a decision is a change of the type "complete"
-        approvals = await self.session._run(read_if_kept(self.session._calls, open=True)) or []
-        return approvals if all("decision" in one for one in approvals) else []
+        return await self.session._run(read_if_kept(self.session._calls, open=True)) or []
 
     async def resume(self, approvals: list[Approval], document: Document) -> float:
         """Gives the handler a turn for the decisions. Its claim is never completed: the outcomes end the work."""

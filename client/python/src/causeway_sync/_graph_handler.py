@@ -177,7 +177,7 @@ class GraphHandler:
         messages = [one for one in state.values.get(self._channel, ()) if isinstance(one, BaseMessage)]
         names = [name_of(one.id or "") for one in messages]
         later = messages[names.index(turn.question["id"]) + 1 :] if turn.question["id"] in names else []
-        paused = bool(state.interrupts) or self._at_breakpoint(state)
+        paused = bool(state.interrupts) or self._at_breakpoint(state) or bool(standing and standing.dropped)
         if not standing and later and (paused or (not state.tasks and any(map(is_answer, later)))):
             return None  # an earlier run has seen the question
         # The last attempt tells the model of the failure.

@@ -19,6 +19,7 @@ from langgraph.checkpoint.base import (
 )
 from langgraph.checkpoint.serde.base import SerializerProtocol
 
+from ._agenda import AFTER_APPROVALS
 from ._approvals import Approval
 from ._core import Pause, Steps
 from ._errors import AmbiguousResume, CausewayError, Problem, StaleResume
@@ -49,6 +50,7 @@ class Standing(NamedTuple):
 
     waits: bool  # for an approval
     read: bool  # a finished run has had the question in its state
+    dropped: bool = False  # the unfinished run has lost its approvals, and must not go on
 
 
 class SaverSteps:
@@ -327,20 +329,24 @@ class SaverSteps:
         return False
 
     def attend(self, question: str, at_breakpoint: bool) -> Steps[Standing]:
-        """Repairs the waiting list. If an approval is kept, `serve` is told to ask again when the label has gone."""
+        """Repairs the waiting list. If an approval is kept, `serve` is told to ask again when the wait is over."""
         yield from self.link.refresh()
         if any(map(self.thread.archive.interrupts, self.thread.heads(""))):
             yield from self._logging(self.recorder.ask(without_call=True))
-            if (yield from self.recorder.is_dropped()):
-                return Standing(waits=False, read=False)
+        known = yield from self.recorder.read_if_asked()
+        has_open = any(one["status"] != "closed" for one in known)
+        if (yield from self.recorder.is_dropped(known)):
+            if not has_open:  # during the next run, a label that is left would count as a breakpoint
+                yield from self.link.label(False)
+            return Standing(waits=False, read=False, dropped=True)
         waits = yield from self._relabel(at_breakpoint)
         if waits and self.rules.keep_approvals and self.thread.labelled:
-            yield from self._ask_again([question])
+            yield from self._ask_again([question], AFTER_APPROVALS if has_open else "")
         return Standing(waits, (yield from self.link.reading(lambda: approvals.was_read(self.reader, question))))
 
-    def _ask_again(self, questions: Sequence[str]) -> Steps[None]:
+    def _ask_again(self, questions: Sequence[str], prefix: str = "") -> Steps[None]:
         calls = yield from self.link.home.locate()
-        marks = {question: {"retry": secrets.token_hex(16)} for question in questions}
+        marks = {question: {"retry": prefix + secrets.token_hex(16)} for question in questions}
         yield from calls.ask("PATCH", "context", body={"causeway_unanswered": marks})
 
     def delete(self) -> Steps[None]:

@@ -60,13 +60,22 @@ class Recorder:
         yield from self._close([one for one in passed if one["status"] != "closed"])
         yield from link.refresh()
 
-    def is_dropped(self) -> Steps[bool]:
-        """Whether nobody can decide the thread's interrupts, because a redaction or staff closed their approvals."""
-        link = self.link
-        known = (yield from _approvals.read_if_kept((yield from link.home.locate()), open=False)) or []
-        requests = yield from link.reading(lambda: asks.pending_requests(self.reader(), known))
+    def read_if_asked(self) -> Steps[list[Approval]]:
+        """All approvals of the session, if an unfinished run is at an interrupt or has passed one."""
+        thread = self.link.thread
+        if not any(head.get("decided") or thread.archive.interrupts(head) for head in thread.heads("")):
+            return []
+        return (yield from _approvals.read_if_kept((yield from self.link.home.locate()), open=False)) or []
+
+    def is_dropped(self, known: list[Approval]) -> Steps[bool]:
+        """Whether no decision can bring the run on, because a redaction or staff closed its approvals."""
         closed = [one for one in known if one["status"] == "closed"]
-        return bool(requests) and all(any(map(one.ask.names, closed)) for one in requests)
+        if not closed:
+            return False
+        requests = yield from self.link.reading(lambda: asks.pending_requests(self.reader(), known))
+        if not requests:  # the run has passed its interrupt
+            return closed == known and known[-1]["outcome"]["state"] == "dropped"
+        return all(any(map(one.ask.names, closed)) for one in requests)
 
     def close(self) -> Steps[None]:
         """Records the outcomes of a run that has ended or was cancelled.
