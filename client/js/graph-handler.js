@@ -1,7 +1,6 @@
 // Answers the turns of serve with a compiled graph: see docs/develop/serving.md.
 
 import { mergeConfigs } from "@langchain/core/runnables";
-import { approvalsOf } from "./approvals.js";
 import { takenOver } from "./causeway.js";
 import { ATTEMPTS, CHECK_SPACE, RESUMES } from "./serve-conversation.js";
 import { TRIGGER } from "./threads/archive.js";
@@ -78,7 +77,6 @@ export const graphHandler = (given, { context, config = {}, streams, resume } = 
     if (turn.approvals?.length) return carryOut(turn, own);
     const getState = () => graph.getState({ configurable: { ...own, [INPUT]: true } });
     const look = async () => attend(own.thread_id, turn.question.id, hasBreakpoints && atBreakpoint(graph, await getState()));
-    if (keepApprovals && !hasBreakpoints) await removeStaleLabel(turn, getState);
     const standing = keepApprovals && await look(), state = await getState();
     if (standing && (standing.waits || standing.read && !state.tasks.length)) return "";
     const paused = state.tasks.some(({ interrupts }) => interrupts?.length) || atBreakpoint(graph, state) || Boolean(standing?.dropped);
@@ -93,17 +91,6 @@ export const graphHandler = (given, { context, config = {}, streams, resume } = 
   };
   return Object.assign(handler, { [CHECK_SPACE]: checkSpace, [RESUMES]: true });
 };
-
-/**
- * Removes the waiting label of an agent that died before it stored its interrupt. The saver would take that label for a breakpoint.
- * @param {import("./serve.js").Turn} turn
- * @param {() => Promise<any>} getState
- */
-async function removeStaleLabel({ document, session }, getState) {
-  if (document.labels["waiting.approval"] !== "yes" || (await approvalsOf(session, true))?.length !== 0) return;
-  const { metadata, tasks } = await getState();
-  if (metadata?.turn && tasks.length && !tasks.some(({ interrupts }) => interrupts?.length)) await session.setWaiting("approval", false);
-}
 
 /**
  * The messages that follow a question.

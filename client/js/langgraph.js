@@ -239,12 +239,10 @@ export class CausewaySaver extends BaseCheckpointSaver {
    * @param {Parameters<Link["persist"]>[0]} write
    */
   async #persist(link, config, checkpoint, tasks, write) {
-    const { checkpoint_ns: ns, checkpoint_id: id } = config.configurable;
+    const { checkpoint_ns: ns } = config.configurable;
     const asks = !ns && tasks.some(({ writes }) => writes.some(([channel]) => channel === INTERRUPT));
     const listed = asks && Boolean(this.#rules.keepApprovals || runOf(config).turn || DECIDED in config.configurable);
-    // First, so that whoever sees the interrupt also sees the label. Writes that overtake their checkpoint come here again with it.
-    if (listed && link.thread.archive.checkpoints.has(place("", id))) await link.label(true).catch(unlisted(link));
-    await link.persist(write);
+    await link.persist(write, listed);
     if (asks && link.thread.archive.checkpoints.has(place("", checkpoint))) await this.#recorder(link).ask(listed).catch(unlisted(link));
     if (listed) await this.#relabel(link).catch(unlisted(link));
   }

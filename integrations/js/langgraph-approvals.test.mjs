@@ -151,11 +151,11 @@ test("a decision does not answer a second question about its call", async (t) =>
 });
 
 /**
- * Serves a question whose tool asks twice, and approves both times. The first agent dies after so many writes of its saver, and a
- * second agent goes on. It returns whether the first agent has died.
- * @param {import("node:test").TestContext} t @param {number} writes @param {boolean} keepApprovals
+ * Serves a question until isDone. The first agent dies after so many writes of its saver, and a second agent goes on.
+ * @param {import("node:test").TestContext} t @param {number} writes
+ * @param {(client: any) => any} graphFor @param {(session: any) => Promise<unknown>} isDone
  */
-async function serveAcrossDeath(t, writes, keepApprovals) {
+async function serveAcrossDeath(t, writes, graphFor, isDone) {
   const id = crypto.randomUUID(), session = clientOf(edges[0]).session(id), errors = [];
   const client = clientOf(edges[0]), call = client.call.bind(client), death = new AbortController(), end = new AbortController();
   let written = 0;
@@ -166,33 +166,62 @@ async function serveAcrossDeath(t, writes, keepApprovals) {
     if (written === writes) death.abort(new Error("the agent is dead"));
     return answer;
   });
-  const runAgent = (options, signal) => serve(clientOf(edges[0]), graphHandler(build("twice", {}, { keepApprovals, ...options })),
+  const runAgent = (saverClient, signal) => serve(clientOf(edges[0]), graphHandler(graphFor(saverClient)),
     { name: "agent", label: `test=${id}`, signal, onError: (error) => errors.push(error) });
   await session.open({ labels: { test: id } });
   await session.append({ id: "q", role: "user", content: "4750 mg, please." });
-  const serving = runAgent({ client }, AbortSignal.any([death.signal, end.signal])).then(() => runAgent({}, end.signal));
+  const serving = runAgent(client, AbortSignal.any([death.signal, end.signal])).then(() => runAgent(clientOf(edges[0]), end.signal));
   try {
-    await until(async () => {
-      const open = await session.approvals({ open: true });
-      for (const waiting of open.filter(({ decision }) => !decision)) await session.decide(waiting.call, "approve");
-      return !open.length && await lastText(session) === "Said: Ordered.";
-    });
+    await until(() => isDone(session));
   } catch (cause) {
-    throw new Error(`the run did not end after a death at write ${writes}`, { cause });
+    throw new Error(`the run did not go on after a death at write ${writes}`, { cause });
   } finally {
     end.abort();
     await serving;
   }
-  assert.deepEqual([errors, await recordOf(session)], [[], Array(2).fill("order 4750 approve ran 4750")], `death at write ${writes}`);
-  return death.signal.aborted;
+  assert.deepEqual(errors, [], `death at write ${writes}`);
+  return { session, hasDied: death.signal.aborted };
+}
+
+async function approveAndCheckEnd(session) {
+  const open = await session.approvals({ open: true });
+  for (const waiting of open.filter(({ decision }) => !decision)) await session.decide(waiting.call, "approve");
+  return !open.length && await lastText(session) === "Said: Ordered.";
 }
 
 for (const keepApprovals of [true, false]) {
   test(`a run with two questions ends, after whichever write its agent dies; keepApprovals: ${keepApprovals}`, async (t) => {
     t.mock.method(console, "warn", () => {}); // the dead saver reports that it cannot update the waiting list
-    for (let writes = 1, hasDied = true; hasDied; writes++) hasDied = await serveAcrossDeath(t, writes, keepApprovals);
+    for (let writes = 1; ; writes++) {
+      const { session, hasDied } = await serveAcrossDeath(t, writes, (client) => build("twice", {}, { keepApprovals, client }), approveAndCheckEnd);
+      assert.deepEqual(await recordOf(session), Array(2).fill("order 4750 approve ran 4750"), `death at write ${writes}`);
+      if (!hasDied) break;
+    }
   });
 }
+
+test("a graph with a breakpoint asks, after whichever write its agent dies", async (t) => {
+  t.mock.method(console, "warn", () => {}); // the dead saver reports that it cannot update the waiting list
+  const graphFor = (client) => new StateGraph(MessagesAnnotation)
+    .addNode("plan", () => ({})).addNode("ask", () => interrupt("Sure?")).addNode("pay", () => ({}))
+    .addEdge(START, "plan").addEdge("plan", "ask").addEdge("ask", "pay")
+    .compile({ checkpointer: new CausewaySaver(client, { prefix: "", keepApprovals: true }), interruptBefore: ["pay"] });
+  const hasAsked = async (session) => (await session.approvals({ open: true })).length;
+  for (let writes = 1; ; writes++) {
+    const { hasDied } = await serveAcrossDeath(t, writes, graphFor, hasAsked);
+    if (!hasDied) break;
+  }
+});
+
+test("a refused label does not fail the run", async (t) => {
+  t.mock.method(console, "warn", () => {});
+  const id = crypto.randomUUID(), session = clientOf(edges[0]).session(id), config = { configurable: { thread_id: id } };
+  await session.open({ labels: Object.fromEntries(Array.from({ length: 64 }, (_, n) => [`k${n}`, "v"])) }); // no further label fits
+  const graph = /** @type {any} */ (build("tool", {}));
+  await graph.invoke({ messages: ["4750 mg, please."] }, config);
+  assert.equal((await graph.getState(config)).tasks[0].interrupts.length, 1);
+  assert.equal((await session.document()).labels["waiting.approval"], undefined);
+});
 
 for (const hasPassed of [false, true]) {
   for (const redacts of [false, true]) {

@@ -3,9 +3,10 @@
 import asyncio
 import itertools
 import threading
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, contextmanager
+from functools import partial
 from typing import Any
 
 import pytest
@@ -180,8 +181,8 @@ def test_a_second_question_shows_the_changed_arguments(name: str, form: str) -> 
     assert till.ran == ["10"]
 
 
-def serve_across_death(name: str, writes: int, keep_approvals: bool) -> bool:
-    """Serves a question whose tool asks twice, and approves both times. Returns whether the first agent has died.
+def serve_across_death(name: str, writes: int, build: Callable[[Client], Any], is_done: Callable[[], bool]) -> bool:
+    """Serves a question until ``is_done``. Returns whether the first agent has died.
 
     The first agent dies after so many writes of its saver, and a second agent goes on.
     """
@@ -200,15 +201,7 @@ def serve_across_death(name: str, writes: int, keep_approvals: bool) -> bool:
 
     def run_agents() -> None:
         for client, stop in (dying, stop_first), (CLIENTS[0], stop_second):
-            graph = CarefulTill().agent(CausewaySaver(client, prefix="", keep_approvals=keep_approvals))
-            CLIENTS[0].serve(GraphHandler(graph), name="agent", label=f"test={name}", stop=stop)
-
-    def approve_and_check_end() -> bool:
-        still_open = chat.approvals(open=True)
-        for one in still_open:
-            if "decision" not in one:
-                chat.decide(one["call"], "approve")
-        return not still_open and shown(name)[-1] == "done"
+            CLIENTS[0].serve(GraphHandler(build(client)), name="agent", label=f"test={name}", stop=stop)
 
     chat.open(labels={"test": name})
     say(name, "sign:1")
@@ -216,24 +209,62 @@ def serve_across_death(name: str, writes: int, keep_approvals: bool) -> bool:
         patch.setattr(dying._core, "call", call_until_death)
         agents = pool.submit(run_agents)
         try:
-            until(approve_and_check_end)
+            until(is_done)
         finally:
             stop_first.set()
             stop_second.set()
             agents.result()
-    assert [(one["decision"]["verdict"], one["outcome"]["state"]) for one in chat.approvals()] == [
-        ("approve", "ran")
-    ] * 2
     return len(written) == writes
+
+
+def approve_and_check_end(name: str) -> bool:
+    chat = CLIENTS[0].session(name)
+    still_open = chat.approvals(open=True)
+    for one in still_open:
+        if "decision" not in one:
+            chat.decide(one["call"], "approve")
+    return not still_open and shown(name)[-1] == "done"
 
 
 @pytest.mark.parametrize("keep_approvals", [True, False])
 def test_a_run_ends_after_whichever_write_its_agent_dies(name: str, keep_approvals: bool) -> None:
+    def build(client: Client) -> Any:
+        return CarefulTill().agent(CausewaySaver(client, prefix="", keep_approvals=keep_approvals))
+
     for writes in itertools.count(1):
-        has_died = serve_across_death(f"{name}-{writes}", writes, keep_approvals)
+        id = f"{name}-{writes}"
+        has_died = serve_across_death(id, writes, build, partial(approve_and_check_end, id))
+        steps = [(one["decision"]["verdict"], one["outcome"]["state"]) for one in CLIENTS[0].session(id).approvals()]
+        assert steps == [("approve", "ran")] * 2
         if not has_died:
             break
     assert writes > 10
+
+
+def test_a_graph_with_a_breakpoint_asks_after_whichever_write_its_agent_dies(name: str) -> None:
+    def build(client: Client) -> Any:
+        builder = StateGraph(MessagesState).add_node("ask", lambda _: interrupt("sure?")).add_node("pay", lambda _: {})
+        builder.add_edge(START, "ask").add_edge("ask", "pay")
+        return builder.compile(checkpointer=keeper(client), interrupt_before=["pay"])
+
+    def has_asked(id: str) -> bool:
+        return bool(CLIENTS[0].session(id).approvals(open=True))
+
+    for writes in itertools.count(1):
+        id = f"{name}-{writes}"
+        has_died = serve_across_death(id, writes, build, partial(has_asked, id))
+        if not has_died:
+            break
+    assert writes > 4
+
+
+def test_a_refused_label_does_not_fail_the_run(name: str) -> None:
+    chat = CLIENTS[0].session(name)
+    chat.open(labels={f"k{n}": "v" for n in range(64)})  # no further label fits
+    graph = desk(keeper())
+    graph.invoke({"messages": ["order"]}, thread(name))
+    assert graph.get_state(thread(name)).interrupts
+    assert "waiting.approval" not in chat.document()["labels"]
 
 
 def test_a_decision_answers_no_second_question(name: str) -> None:

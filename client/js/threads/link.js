@@ -320,16 +320,19 @@ export class Link {
   /**
    * Tries a write until a node takes it. If the session has changed, it is read first.
    * @param {(manner: import("./thread.js").Manner) => Promise<void>} write
+   * @param {boolean} withLabel see Manner
    */
-  async persist(write) {
+  async persist(write, withLabel = false) {
     const end = Date.now() + this.#setup.timeout;
     for (let tries = 0, cautious = false, inline = this.#inline, bulk = false; ; tries++) {
       try {
         if (tries || !this.thread.version) await this.refresh();
-        return await this.reading(() => write({ cautious, inline, bulk }));
+        return await this.reading(() => write({ cautious, inline, bulk, withLabel }));
       } catch (error) {
         const away = error instanceof Unavailable;
-        if (REFUSED.includes(error.code) && !cautious) cautious = true;
+        const refused = error instanceof Problem && error.status < 500 && !MOVED.includes(error.code);
+        if (withLabel && refused) withLabel = false; // a refused label must not fail the run; label() reports the refusal later
+        else if (REFUSED.includes(error.code) && !cautious) cautious = true;
         else if (error.code === "role_not_allowed" && !inline) inline = true;
         else if (error.code === "too_large" && !bulk) bulk = true;
         else if (error instanceof Erased || !away && !MOVED.includes(error.code) || Date.now() > end) throw error;
@@ -352,12 +355,14 @@ export class Link {
       await plan(draft);
       const live = thread.liveAfter(draft.entries);
       const { patches, slots } = thread.contextWrites(live, [...thread.unsentEntries, ...thread.archive.withValues(draft.entries)], manner.bulk);
+      const labels = manner.withLabel && !thread.labelled ? [{ type: "labels", body: { [LABEL]: "yes" } }] : [];
       let { version } = thread;
-      for (const lot of lots([...thread.messageWrites(draft), ...patches], BATCH.writes, BATCH.bytes)) {
+      for (const lot of lots([...thread.messageWrites(draft), ...patches, ...labels], BATCH.writes, BATCH.bytes)) {
         const writes = lot.map((write, i) => ({ session, ...write, ...(!i && { if_match: version }) }));
         ({ version } = (await this.#call("POST", "batch", { writes })).writes.at(-1));
       }
       Object.assign(thread, { version, slots, live, unsentEntries: new Set(), unsentMessages: new Set() });
+      thread.labelled ||= manner.withLabel;
     } catch (error) {
       thread.undo(draft); // the next read finds what the node has taken
       throw error;

@@ -9,10 +9,12 @@ import { idOfCopy } from "./messages.js";
 
 /** @typedef {{ heads: string[], seen: any[] }} Visit the heads and the encoded messages that a fork would replace */
 /**
- * @typedef {object} Manner how messages are written after a node has refused them
+ * @typedef {object} Manner how a draft is written; a refusal by a node changes the manner
  * @property {boolean} cautious write them so that they close no call, and replace or edit nothing
  * @property {boolean} inline the token may not append them: keep new ones inside the entries
  * @property {boolean} bulk the context is full: write the whole state in large patches, which a node keeps in files
+ * @property {boolean} withLabel put the session on the waiting list in the same batch. A label that a dead program had stored
+ *   without its interrupt would count as a breakpoint
  */
 
 const MOST_VALUES = 256; // in one patch

@@ -5,19 +5,16 @@ from typing import Any, cast, overload
 
 from langchain_core.messages import AIMessageChunk, BaseMessage
 
-from ._approvals import Approval, read_if_kept
+from ._approvals import Approval
 from ._conversation import ATTEMPTS
-from ._core import Steps
 from ._errors import CausewayError
 from ._saver import SaverSteps, Standing
-from ._session import SessionCalls
 from ._takeover import taken_over
 from ._threads.messages import name_of
 from ._threads.publishing import CHECK, is_answer, published
 from ._threads.resumes import Policy, Step
 from ._threads.run import DECIDED, INPUT, TURN
 from ._turn import AsyncTurn, Turn
-from ._waiting import set_waiting
 
 END = "__end__"
 NOT_SPEAKING = ("tools", "before_model", "before_agent", "pre_model_hook")  # nodes that use models for other work
@@ -67,8 +64,6 @@ class GraphHandler:
         if turn.approvals:
             return self._resume(turn)
         config = self._config_of(turn, has_input=True)
-        if self._may_have_stale_label(turn):
-            turn.session._run(_remove_stale_label(turn.session._calls, self._graph.get_state(config)))
         standing = self._attend(turn, config) if self._keeps else None
         state = self._graph.get_state(config)
         if not standing and _may_lack_approval(turn, state):
@@ -82,8 +77,6 @@ class GraphHandler:
 
     async def _answer(self, turn: AsyncTurn) -> str:
         config = self._config_of(turn, has_input=True)
-        if self._may_have_stale_label(turn):
-            await turn.session._run(_remove_stale_label(turn.session._calls, await self._graph.aget_state(config)))
         standing = await self._aattend(turn, config) if self._keeps else None
         state = await self._graph.aget_state(config)
         if not standing and _may_lack_approval(turn, state):
@@ -145,9 +138,6 @@ class GraphHandler:
             **stops,
         }
 
-    def _may_have_stale_label(self, turn: Turn | AsyncTurn) -> bool:
-        return self._keeps and not self._has_breakpoints and turn.document["labels"].get("waiting.approval") == "yes"
-
     def _attend(self, turn: Turn, config: Mapping[str, Any]) -> Standing:
         saver, thread = self._graph.checkpointer, config["configurable"]["thread_id"]
         stopped = self._has_breakpoints and self._at_breakpoint(self._graph.get_state(config))
@@ -203,15 +193,3 @@ class GraphHandler:
 def _may_lack_approval(turn: Turn | AsyncTurn, state: Any) -> bool:
     """Whether the turn's run has stopped at an interrupt. Its agent may have died before it asked for the approval."""
     return bool(state.interrupts) and (state.metadata or {}).get("turn") == turn.id
-
-
-def _remove_stale_label(calls: SessionCalls, state: Any) -> Steps[None]:
-    """Removes the waiting label of an agent that died before it stored its interrupt.
-
-    The saver would take that label for a breakpoint.
-    """
-    if not (state.metadata or {}).get("turn") or not state.tasks or state.interrupts:
-        return
-    open_approvals = yield from read_if_kept(calls, open=True)
-    if open_approvals == []:
-        yield from set_waiting(calls, "approval", False)

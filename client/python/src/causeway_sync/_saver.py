@@ -279,9 +279,7 @@ class SaverSteps:
         """Stores a step of a run, and lists the session as waiting if a task asks for a decision."""
         asks = not _place(config)[0] and any(channel == INTERRUPT for task in tasks for channel, _ in task.writes)
         listed = asks and bool(self.rules.keep_approvals or run_of(config).turn or DECIDED in config["configurable"])
-        if listed and continues not in self.link.erased:  # first, so that whoever sees the interrupt sees the label
-            yield from self._logging(self.link.label(True))
-        yield from self.link.commit(plan, continues)
+        yield from self.link.commit(plan, continues, with_label=listed)
         if asks:
             yield from self._logging(self.recorder.ask(without_call=listed))
         if listed:

@@ -250,8 +250,14 @@ class Link:
         yield from self.read_history()
         return read(self.thread)
 
-    def commit(self, plan: Callable[[Draft], None], continues: str | None = None) -> Steps[None]:
-        """Stores what ``plan`` drafts. If the session has changed, it is read, and ``plan`` is called again."""
+    def commit(
+        self, plan: Callable[[Draft], None], continues: str | None = None, with_label: bool = False
+    ) -> Steps[None]:
+        """Stores what ``plan`` drafts. If the session has changed, it is read, and ``plan`` is called again.
+
+        ``with_label`` puts the session on the waiting list in the same batch. A label that a dead program had stored
+        without its interrupt would count as a breakpoint.
+        """
         if not self.thread.version:
             yield from self.refresh()
         cautious, inline, bulk, tries, end = False, self.inline, False, 0, time.monotonic() + CONTESTED
@@ -262,13 +268,15 @@ class Link:
                 yield from self._open()
                 continue
             try:
-                return (yield from self._try(plan, Draft(cautious, inline, bulk)))
+                return (yield from self._try(plan, Draft(cautious, inline, bulk), with_label))
             except Lacking:
                 if self.thread.whole:
                     raise
                 yield from self.read_history()
             except Problem as problem:
-                if problem.code in REFUSED and not cautious:
+                if with_label and problem.status < 500 and problem.code not in MOVED:
+                    with_label = False  # a refused label must not fail the run; `label` reports the refusal later
+                elif problem.code in REFUSED and not cautious:
                     cautious = True
                 elif problem.code == "role_not_allowed" and not inline:
                     inline = True
@@ -309,8 +317,9 @@ class Link:
         else:
             self.thread.version, self.thread.whole = document["version"], True
 
-    def _try(self, plan: Callable[[Draft], None], draft: Draft) -> Steps[None]:
+    def _try(self, plan: Callable[[Draft], None], draft: Draft, with_label: bool) -> Steps[None]:
         thread = self.thread
+        labels: list[Write] = [{"type": "labels", "body": {LABEL: "yes"}}] if with_label and not thread.labelled else []
         try:
             plan(draft)
             live = thread.live_after(draft.entries)
@@ -320,13 +329,14 @@ class Link:
             else:
                 patches, slots = thread.pruning_writes(live, dict.fromkeys(added), draft)
             version = thread.version
-            for lot in lots([*thread.message_writes(draft), *patches], *BATCH):
+            for lot in lots([*thread.message_writes(draft), *patches, *labels], *BATCH):
                 version = yield from self._batch(lot, version)
         except BaseException:
             thread.undo(draft)  # the next read finds what the node has taken
             raise
         thread.version, thread.slots, thread.live = version, slots, set(live)
         thread.unsent_entries, thread.unsent_messages = set(), set()
+        thread.labelled |= with_label
         for name in draft.entries:
             thread.archive.index(name, thread.archive.entries[name])
         if draft.inline:
