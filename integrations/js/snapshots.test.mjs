@@ -116,3 +116,30 @@ test("a merge keeps the messages of an update in the earlier branch, and lists a
   await synced();
   assert.deepEqual([await here.texts(), await here.conflicts()], [["a", "re a", "one", "b", "re b"], ["messages"]]);
 });
+
+for (const durability of ["sync", "exit"]) {
+  test(`an update during a run with the durability ${durability} is a branch that only the merge joins`, async () => {
+    const config = { configurable: { thread_id: randomUUID() } }, both = (notes) => ({ delta: notes, plain: notes });
+    const Notes = Annotation.Root({
+      delta: new DeltaChannel((notes, updates) => [...notes, ...updates.flat()]),
+      plain: Annotation({ reducer: (notes, update) => [...notes, ...update], default: () => [] }),
+    });
+    let update;
+    const graph = new StateGraph(Notes).addNode("work", async ({ plain }) => {
+      if (plain.at(-1) === "b") update = await graph.updateState(config, both(["update"]), "work");
+      return both([`re ${plain.at(-1)}`]);
+    }).addEdge(START, "work").compile({ checkpointer: new CausewaySaver(clients[0]) });
+    const run = (text, from) => graph.invoke(both([text]), { ...from, durability });
+    await run("a", config);
+    const ofRun = ["a", "re a", "b", "re b"], ofUpdate = ["a", "re a", ...durability === "sync" ? ["b"] : [], "update"];
+    assert.deepEqual(await run("b", config), both(ofRun));
+    assert.deepEqual((await graph.getState(update)).values, both(ofUpdate));
+    ofUpdate.push("c", "re c");
+    assert.deepEqual(await run("c", update), both(ofUpdate));
+
+    const merged = await graph.getState(config);
+    assert.deepEqual(merged.values.delta.toSorted(), [...new Set([...ofRun, ...ofUpdate])].sort());
+    assert.deepEqual(merged.values.plain, ofUpdate); // the saver lacks the option channels, so the later value wins
+    assert.ok(merged.metadata.conflicts.plain);
+  });
+}

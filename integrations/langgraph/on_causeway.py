@@ -16,7 +16,13 @@ from causeway_sync.langgraph import CausewaySaver, CausewayStore
 os.environ["NO_DOCKER"] = "true"  # LangGraph's tests then use no PostgreSQL and no Redis
 CLIENT = Client(os.environ["CAUSEWAY_EDGES"].split()[0])
 FIXTURES = ("sync_checkpointer", "async_checkpointer", "sync_store", "async_store")
-FAIL_IN_MEMORY = ("test_weather_subgraph", "test_imp_exception")  # the latter only in its async form
+FAIL_IN_MEMORY = ("test_weather_subgraph",)
+# These tests leave a thread with two branches, and expect the latest state to have the writes of only one. Causeway
+# merges branches. integrations/python/test_snapshots.py checks that each branch alone lacks the other's writes.
+EXPECT_NO_MERGE = (
+    "test_an_update_during_a_run_does_not_read_the_runs_later_writes",
+    "test_an_aupdate_next_to_a_run_does_not_read_the_runs_later_writes",
+)
 
 
 @contextmanager
@@ -38,8 +44,10 @@ def in_memory(item: pytest.Item) -> bool:
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
     items[:] = filter(in_memory, items)
     for item in items:
-        name, is_async = item.name.partition("[")[0], "async" in item.path.name
-        if name == FAIL_IN_MEMORY[0] or (name == FAIL_IN_MEMORY[1] and is_async):
+        name = item.name.partition("[")[0]
+        if name in FAIL_IN_MEMORY:
             item.add_marker(pytest.mark.xfail(reason="fails in memory too", strict=True))
+        elif name in EXPECT_NO_MERGE and not os.environ.get("IN_MEMORY"):
+            item.add_marker(pytest.mark.xfail(reason="branches are merged", raises=AssertionError, strict=True))
     if not os.environ.get("IN_MEMORY"):
         vars(sys.modules["tests.conftest"]).update(_checkpointer_memory=saver, _store_memory=store)

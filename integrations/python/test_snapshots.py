@@ -1,13 +1,14 @@
 """update_state stores a DeltaChannel as a snapshot, and shows the checkpointer no writes."""
 
-from typing import Annotated, TypedDict
+import operator
+from typing import Annotated, Any, TypedDict
 
 import pytest
 from causeway_sync.langgraph import CausewaySaver, GraphHandler
 from langchain_core.messages import AIMessage, HumanMessage, RemoveMessage
 from langgraph.channels import DeltaChannel
-from langgraph.graph import START, StateGraph
-from langgraph.types import Command
+from langgraph.graph import END, START, StateGraph
+from langgraph.types import Command, Durability
 
 from test_agents import served
 from test_langgraph import until
@@ -109,3 +110,44 @@ def test_a_merge_keeps_the_messages_of_an_update_in_the_earlier_branch_and_lists
         say(name, "b", site=1)
     assert state(name) == ["a", "re a", "one", "b", "re b"]
     assert list(worker().get_state(thread(name)).metadata["conflicts"]) == ["messages"]
+
+
+class Notes(TypedDict):
+    delta: Annotated[list[str], DeltaChannel(lambda notes, updates: [*notes, *(one for s in updates for one in s)])]
+    plain: Annotated[list[str], operator.add]
+
+
+def note(text: str) -> Notes:
+    return {"delta": [text], "plain": [text]}
+
+
+@pytest.mark.parametrize("durability", ["sync", "exit"])
+@pytest.mark.parametrize("as_node", ["work", END])
+def test_an_update_during_a_run_is_a_branch_that_only_the_merge_joins(
+    name: str, durability: Durability, as_node: str
+) -> None:
+    updates: list[Any] = []
+    updated = [] if as_node == END else ["update"]
+
+    def work(state: Notes) -> Notes:
+        if state["plain"][-1] == "b":
+            updates.append(graph.update_state(thread(name), note("update") if updated else None, as_node=as_node))
+        return note(f"re {state['plain'][-1]}")
+
+    def run(text: str, config: Any) -> Any:
+        return graph.invoke(note(text), config, durability=durability)
+
+    saver = CausewaySaver(CLIENTS[0], prefix="")
+    graph = StateGraph(Notes).add_node(work).add_edge(START, "work").compile(checkpointer=saver)
+    run("a", thread(name))
+    of_run = ["a", "re a", "b", "re b"]
+    assert run("b", thread(name)) == {"delta": of_run, "plain": of_run}
+    of_update = ["a", "re a", *(["b"] if durability == "sync" else []), *updated]
+    assert graph.get_state(updates[0]).values == {"delta": of_update, "plain": of_update}
+    of_update += ["c", "re c"]
+    assert run("c", updates[0]) == {"delta": of_update, "plain": of_update}
+
+    merged = graph.get_state(thread(name))
+    assert sorted(merged.values["delta"]) == sorted({*of_run, *of_update})
+    assert merged.values["plain"] == of_update  # the saver lacks the option channels, so the later value wins
+    assert "plain" in merged.metadata["conflicts"]
