@@ -19,8 +19,10 @@ export function put(saver, after, number, { checkpoint = emptyCheckpoint(), pare
 }
 
 /** Continues a thread with checkpoints that have these numbers as ids. The first one merges its branches. */
-export async function putChain(name, numbers, site = 0) {
-  const saver = newSaver(site), latest = await saver.getTuple(thread(name));
+export async function putChain(name, numbers, site = 0, { knowsHistory = false } = {}) {
+  const saver = newSaver(site);
+  if (knowsHistory) await saver.branches(thread(name)); // such a saver sees which calls of subgraphs are over, and takes those out of the context
+  const latest = await saver.getTuple(thread(name));
   let config = latest?.config ?? thread(name);
   for (const number of numbers) {
     config = await put(saver, config, number, { checkpoint: latest?.checkpoint });

@@ -1,6 +1,11 @@
 // A list gives the newest checkpoint first, whatever ids the workers' clocks gave, and a limit only cuts it short.
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { execFileSync } from "node:child_process";
+import { hash } from "node:crypto";
+import { mkdtempSync, rmSync } from "node:fs";
+import { resolve } from "node:path";
+import { mock, test } from "node:test";
+import { isDeepStrictEqual } from "node:util";
 import { HumanMessage } from "@langchain/core/messages";
 import { Annotation, Command, MessagesAnnotation, START, StateGraph, interrupt } from "@langchain/langgraph";
 import { clientOf, edges, link, until } from "./cluster.mjs";
@@ -137,3 +142,109 @@ test("a limit gives the beginning of the whole list", async () => {
   await checkLimits(name);
   await checkLimits(name, { before: early });
 });
+
+/** Runs an action of a worker whose clock is some seconds ahead. */
+async function withClockAhead(seconds, action) {
+  const { now } = Date, clock = mock.method(Date, "now", () => now() + 1000 * seconds);
+  try {
+    await action();
+  } finally {
+    clock.mock.restore();
+  }
+}
+
+/** Runs an action while the second site is cut off. Both sites have the same thread before and after. */
+async function whileApart(name, action) {
+  const isSynced = async () => isDeepStrictEqual(await list(name, {}, 0), await list(name, {}, 1));
+  await until(isSynced);
+  await link(1, false);
+  try {
+    await action();
+  } finally {
+    await link(1, true);
+  }
+  await until(isSynced);
+}
+
+/** Stores the checkpoints of a subgraph that a checkpoint of the root graph has called. */
+async function putCall(name, root, numbers, site = 0, ns = `sub:${root}`) {
+  const saver = newSaver(site), parents = { "": place(name, root).configurable.checkpoint_id };
+  let config = { configurable: { thread_id: name, checkpoint_ns: ns } };
+  for (const number of numbers) {
+    config = await put(saver, config, number, { parents });
+    await saver.putWrites(config, [["note", number]], "task");
+  }
+}
+
+test("a list has an unfinished call that a cut-off site has continued past", async () => {
+  const name = "lists-unfinished";
+  await putChain(name, range(0, 3));
+  await whileApart(name, async () => {
+    await putChain(name, range(3, 30), 1);
+    await putCall(name, 2, [30, 31]);
+  });
+  assert.deepEqual(await listNumbers(name, { limit: 3 }), [31, 30, 29]);
+  await putChain(name, [32], 0, { knowsHistory: true });
+  assert.deepEqual(await listNumbers(name, { limit: 3 }), [32, 31, 30]);
+});
+
+test("a list has a call with a fast clock after the root graph went on", async () => {
+  const name = "lists-fast-call";
+  await putChain(name, range(0, 3));
+  await withClockAhead(3600, () => putCall(name, 1, [900]));
+  await putChain(name, range(3, 30));
+  await checkLimits(name);
+});
+
+test("a list has a call with a fast clock that release 0.7.0 stored", async (t) => {
+  const name = "lists-released", dir = mkdtempSync(resolve(".released-")); // here, where the packages are found
+  t.after(() => rmSync(dir, { recursive: true }));
+  execFileSync("tar", ["-x", "-C", dir], { input: execFileSync("git", ["archive", "d9b1fa8:client/js"], { cwd: "../..", maxBuffer: 1 << 24 }) });
+  const [{ Client }, released] = await Promise.all(["causeway", "langgraph"].map((file) => import(`${dir}/${file}.js`)));
+  const newOldSaver = () => new released.CausewaySaver(new Client({ nodes: [edges[0]] }));
+  await putChain(name, range(0, 3));
+  await withClockAhead(3600, () => put(newOldSaver(), { configurable: { thread_id: name, checkpoint_ns: "sub:1" } }, 900, { parents: { "": "00001" } }));
+  await put(newOldSaver(), place(name, 2), 3);
+  await putChain(name, range(4, 30));
+  assert.deepEqual(await listNumbers(name, { limit: 2 }), [900, 29]);
+});
+
+for (const seed of [1, 2, 3, 4, 14, 24]) {
+  test(`a limit gives the beginning of the random history ${seed}`, async () => {
+    const name = `lists-random-${seed}`, rootGraph = { configurable: { thread_id: name, checkpoint_ns: "" } };
+    let draws = 0, next = 3;
+    const choose = (choices) => choices[hash("sha256", `${seed} ${draws++}`, "buffer").readUInt32BE() % choices.length];
+    const drawNumbers = (...counts) => range(0, choose(counts)).map(() => next++);
+    const listRoots = (site, options) => Array.fromAsync(newSaver(site).list(rootGraph, options));
+
+    async function changeThread(site) {
+      const saver = newSaver(site), roots = await listRoots(site), earlier = choose(roots.slice(0, 4));
+      const root = Number(choose([roots[0], earlier]).checkpoint.id);
+      const run = () => putChain(name, drawNumbers(1, 8, 8), site, { knowsHistory: choose([true, true, false]) });
+      const call = () => putCall(name, root, drawNumbers(1, 2), site);
+      const remember = () => putCall(name, root, drawNumbers(1, 2), site, "memory");
+      const travel = async () => put(saver, earlier.config, next++, await saver.getTuple(earlier.config));
+      const write = () => saver.putWrites(earlier.config, [["note", "late"]], `task ${next++}`);
+      await withClockAhead(choose([0, 0, 0, 3600, 7200]), choose([run, run, run, run, call, call, call, remember, travel, write]));
+    }
+
+    async function checkSite(site) {
+      await checkLimits(name, {}, site);
+      const before = choose(await list(name, { limit: 3 }, site)).config;
+      assert.deepEqual(await listRoots(site, { before, limit: 2 }), (await listRoots(site, { before })).slice(0, 2));
+    }
+
+    await putChain(name, range(0, 3));
+    for (let cuts = 0; cuts < 2; cuts++) {
+      await whileApart(name, async () => {
+        for (let changes = 0; changes < 3; changes++) await changeThread(choose([0, 1]));
+      });
+      await checkSite(1);
+      for (let changes = 0; changes < 3; changes++) {
+        await checkSite(0);
+        await changeThread(0);
+      }
+      await checkSite(0);
+    }
+  });
+}

@@ -1,7 +1,14 @@
 """A list gives the newest checkpoint first, whatever ids the workers' clocks gave, and a limit only cuts it short."""
 
-from collections.abc import Iterable
+import itertools
+import time
+from collections.abc import Iterable, Iterator
+from contextlib import contextmanager
+from pathlib import Path
+from random import Random
+from types import SimpleNamespace
 from typing import Any
+from unittest.mock import patch
 
 import pytest
 from causeway_sync._saver import SaverSteps
@@ -13,6 +20,7 @@ from langgraph.types import Command
 
 from test_langgraph import until
 from test_threads import CLIENTS, apart, builder, say, thread
+from test_threads_upgrade import RELEASE_0_7_0, released
 
 
 def new_saver(site: int = 0) -> CausewaySaver:
@@ -24,9 +32,11 @@ def place(name: str, number: int | None, ns: str = "") -> Any:
     return {"configurable": {"thread_id": name, "checkpoint_ns": ns, "checkpoint_id": id}}
 
 
-def put_chain(name: str, numbers: Iterable[int], site: int = 0) -> None:
+def put_chain(name: str, numbers: Iterable[int], site: int = 0, knows_history: bool = False) -> None:
     """Continues a thread with checkpoints that have these numbers as ids. The first one merges its branches."""
     saver = new_saver(site)
+    if knows_history:  # such a saver sees which calls of subgraphs are over, and takes those out of the context
+        saver.branches(thread(name))
     latest = saver.get_tuple(thread(name))
     config, checkpoint = (latest.config, latest.checkpoint) if latest else (thread(name), empty_checkpoint())
     for number in numbers:
@@ -169,3 +179,108 @@ def test_limit_gives_the_beginning_of_the_whole_list(name: str, nested: bool) ->
     check_limits(name + "-copy")
     saver.prune([name])
     check_limits(name)
+
+
+@contextmanager
+def clock_ahead(seconds: int) -> Iterator[None]:
+    clock = SimpleNamespace(time=time.time, time_ns=lambda: time.time_ns() + seconds * 1_000_000_000)
+    with patch("causeway_sync._threads.thread.time", clock):
+        yield
+
+
+def put_call(name: str, root: int, numbers: Iterable[int], site: int = 0, ns: str = "") -> None:
+    """Stores the checkpoints of a subgraph that the root graph's checkpoint ``root`` has called."""
+    saver, config = new_saver(site), place(name, None, ns or f"sub:{root}")
+    for number in numbers:
+        metadata: Any = {"parents": {"": f"{root:05}"}, "run_id": str(number)}
+        config = saver.put(config, {**empty_checkpoint(), "id": f"{number:05}"}, metadata, {})
+        saver.put_writes(config, [("note", number)], "task")
+
+
+@pytest.mark.parametrize("later", [[], [32]])
+def test_unfinished_call_that_a_cut_off_site_has_continued_past(name: str, later: list[int]) -> None:
+    put_chain(name, range(3))
+    with apart(name):
+        put_chain(name, range(3, 30), site=1)
+        put_call(name, 2, [30, 31])
+    put_chain(name, later, knows_history=True)
+    assert list_numbers(name, limit=3) == [*later, 31, 30, 29][:3]
+    check_limits(name)
+
+
+def test_call_with_a_fast_clock_after_the_root_graph_went_on(name: str) -> None:
+    put_chain(name, range(3))
+    with clock_ahead(3600):
+        put_call(name, 1, [900])
+    put_chain(name, range(3, 30))
+    check_limits(name)
+
+
+def test_call_with_a_fast_clock_that_an_earlier_release_stored(name: str, tmp_path: Path) -> None:
+    put_chain(name, range(3))
+    program = """from test_lists import *
+with clock_ahead(3600):
+    put_call(name, 1, [900])
+put_chain(name, [3])"""
+    released(name, tmp_path, program, RELEASE_0_7_0)
+    put_chain(name, range(4, 30))
+    assert list_numbers(name, limit=2) == [900, 29]
+
+
+def test_branch_with_a_fast_clock_whose_last_checkpoint_is_deleted(name: str) -> None:
+    put_chain(name, range(3))
+    with apart(name):
+        put_chain(name, [3])
+        with clock_ahead(3600):
+            put_chain(name, [4, 5], site=1)
+    new_saver()._run(name, SaverSteps.delete_runs, ["5"])
+    put_chain(name, range(6, 30))
+    check_limits(name)
+
+
+@pytest.mark.parametrize("seed", range(6))
+def test_limit_gives_the_beginning_of_a_random_history(name: str, seed: int) -> None:
+    random, counter = Random(seed), itertools.count(3)
+
+    def draw_numbers(*counts: int) -> list[int]:
+        return list(itertools.islice(counter, random.choice(counts)))
+
+    def change_thread(site: int) -> None:
+        saver = new_saver(site)
+        roots = list(saver.list(place(name, None)))
+        earlier = random.choice(roots[:4])
+        root = int(random.choice([roots[0], earlier]).checkpoint["id"])
+        with clock_ahead(random.choice([0, 0, 0, 3600, 7200])):
+            match random.choice(["run"] * 4 + ["call"] * 3 + ["memory", "travel", "write", "delete", "prune"]):
+                case "run":
+                    put_chain(name, draw_numbers(1, 8, 8), site, knows_history=random.random() < 0.7)
+                case "call":
+                    put_call(name, root, draw_numbers(1, 2), site)
+                case "memory":
+                    put_call(name, root, draw_numbers(1, 2), site, ns="memory")
+                case "travel":
+                    saver.get_tuple(earlier.config)
+                    saver.put(earlier.config, {**earlier.checkpoint, "id": f"{next(counter):05}"}, {}, {})
+                case "write":
+                    saver.put_writes(earlier.config, [("note", "late")], f"task {next(counter)}")
+                case "delete" if len(roots) > 2:
+                    saver._run(name, SaverSteps.delete_runs, [str(root)])
+                case "prune":
+                    saver.prune([name])
+
+    def check_site(site: int) -> None:
+        check_limits(name, site)
+        before = random.choice(list(new_saver(site).list(thread(name), limit=3))).config
+        whole = list(new_saver(site).list(place(name, None), before=before))
+        assert list(new_saver(site).list(place(name, None), before=before, limit=2)) == whole[:2]
+
+    put_chain(name, range(3))
+    for _ in range(2):
+        with apart(name):
+            for site in random.choices([0, 1], k=3):
+                change_thread(site)
+        check_site(1)
+        for _ in range(3):
+            check_site(0)
+            change_thread(0)
+        check_site(0)

@@ -257,7 +257,10 @@ export class Link {
     const { changes, earlier } = await this.#readChanges(count);
     if (earlier) {
       const tail = new Tail(this.thread, this.#setup.secret, count);
-      for (const { context } of changes) tail.noteEntries(take(context, tail));
+      for (const { context } of changes) {
+        tail.noteEntries(take(context, tail));
+        tail.noteKeys(context?.[KEY] ?? {});
+      }
       this.#tail = tail;
     } else {
       takeHistory(changes, this.thread);

@@ -21,6 +21,12 @@ const MOST_VALUES = 256; // in one patch
 const BULK = 32 << 20; // bytes of a patch that is meant to go into a file
 const newWriter = () => KEPT + randomBytes(4).toString("hex");
 
+/**
+ * The order of a list: the entry of the higher rank comes first.
+ * @type {(a: import("./archive.js").Entry, b: import("./archive.js").Entry) => number}
+ */
+export const byRank = (a, b) => b.at - a.at || (a.id === b.id ? 0 : latestFirst(a, b));
+
 /** What one call adds to a thread. The messages are in the conversation already; Thread.undo takes them out. */
 export class Draft {
   /** @type {string[]} */
@@ -82,7 +88,7 @@ export class Thread {
   }
 
   /** All checkpoints. tick puts a child before its parent, whatever their ids are. */
-  *newestFirst() { yield* [...this.archive.checkpoints.values()].sort((a, b) => b.at - a.at || latestFirst(a, b)); }
+  *newestFirst() { yield* [...this.archive.checkpoints.values()].sort(byRank); }
 
   /**
    * What newestFirst gives after a checkpoint. An id that the thread lacks is compared with the others.
@@ -97,8 +103,8 @@ export class Thread {
     if (!passed) yield* this.newestFirst().filter((entry) => entry.id < id);
   }
 
-  /** Whether there is history to read, and the node has all that is known of it. */
-  mayUseTail() { return Boolean(this.version) && !this.whole && !this.unsentEntries.size; }
+  /** Whether there is history to read, the node has all that is known of it, and the thread is ranked. */
+  mayUseTail() { return Boolean(this.version) && !this.whole && !this.unsentEntries.size && this.heads("").some(({ ranked }) => ranked); }
 
   /** The subgraphs with a memory of their own that have several branches. Those are not merged. */
   splitSubgraphs() {
@@ -132,8 +138,10 @@ export class Thread {
     const at = (name) => placeOf(archive.entry(name)), heads = new Map(ofKind("checkpoint").map((name) => [at(name), name]));
     const ended = new Set([...heads.values()].flatMap((name) => before(archive.entry(name))));
     const over = (one) => ended.has(one) || archive.continued.has(one);
-    // One call of a subgraph is over with the step of the root graph that made the call.
-    for (const [one, name] of heads) if (over(place("", archive.entry(name).root))) ended.add(one);
+    // One call of a subgraph is over with the step of the root graph that made the call. The newest checkpoint stays
+    // all the same, because tick and tail.js rely on finding that checkpoint in the context.
+    const older = [...heads.values()].map((name) => archive.entry(name)).sort(byRank).slice(1);
+    for (const entry of older) if (over(place("", entry.root))) ended.add(placeOf(entry));
     const tasks = ofKind("writes").filter((name) => heads.has(at(name)) || archive.checkpoints.get(at(name))?.legacy);
     return archive.withValues([...tasks, ...heads.values()].filter((name) => !over(at(name))));
   }

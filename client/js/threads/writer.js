@@ -4,7 +4,7 @@ import { randomBytes } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
 import { DeltaSnapshot, INTERRUPT, WRITES_IDX_MAP, isDeltaSnapshot } from "@langchain/langgraph-checkpoint";
 import { bySaver } from "../questions.js";
-import { place } from "./archive.js";
+import { before, place } from "./archive.js";
 import { isStandIn, openCaller, withStandIns } from "./calls.js";
 import { deltaHistory } from "./deltas.js";
 import { LOST, REDACTED, UNREAD, revisionOf } from "./edits.js";
@@ -70,6 +70,7 @@ export class Writer {
       ...(unresolved.length && { unresolved: Object.fromEntries(unresolved) }),
       ...(over.length && { over }), ...(ns.includes(":") && { root: metadata.parents?.[""] }),
     };
+    if (!ns && before(entry).every((at) => thread.archive.checkpoints.get(at)?.ranked)) entry.ranked = true; // see tail.js
     const stored = (channel) => given[channel] !== undefined && (parentId || channel in changed || metadata.source === "fork");
     if (this.channel && !ns) {
       const snapshot = listInSnapshot(given[this.channel]), added = snapshot ? await this.#addedIn(snapshot, entry) : [];

@@ -5,6 +5,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from collections.abc import Set as AbstractSet
 from copy import deepcopy
 from dataclasses import replace
+from itertools import islice
 from typing import Any, NamedTuple, cast
 
 from langchain_core.runnables import RunnableConfig
@@ -445,6 +446,10 @@ class SaverSteps:
                     left = thread.conversation.lines.keys() - values.names(list(last["values"].values()))
                     again = {**last, "at": thread.tick(), "left": values.shorten(values.encode_names(left))}
                     draft.entries += map(archive.pack, [again, *archive.tasks.get(place_of(last), {}).values()])
+            if any(place_of(one) in gone for one in islice(thread.newest_first(), 1)):
+                # The context must still have the newest checkpoint; see `tail`.
+                ranked = (head for head in thread.heads("")[:1] if head.get("ranked"))
+                draft.entries += (archive.pack({**head, "at": thread.tick()}) for head in ranked)
 
         if gone:
             try:

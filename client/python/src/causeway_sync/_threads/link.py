@@ -194,6 +194,7 @@ class Link:
             tail = Tail(self.thread, count)
             for change in found["changes"]:
                 tail.note_entries(self._take(change.get("context"), tail))
+                tail.note_keys((change.get("context") or {}).get(KEY) or {})
             self.tail = tail
         else:
             self._take_history(found["changes"], self.thread)

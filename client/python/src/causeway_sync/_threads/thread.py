@@ -39,6 +39,11 @@ class Draft:
     redacted: list[str] = field(default_factory=list)
 
 
+def rank_of(entry: Entry) -> tuple[int, str]:
+    """A list gives the checkpoint of the highest rank first."""
+    return entry["at"], entry["id"]
+
+
 def _new_writer() -> str:
     """Begins the keys that one copy of a thread writes, so no other site overwrites them."""
     return KEPT + secrets.token_hex(4)
@@ -93,7 +98,7 @@ class Thread:
 
     def newest_first(self) -> Iterator[Entry]:
         """All checkpoints, also deleted ones. `tick` puts a child before its parent, whatever their ids are."""
-        return iter(sorted(self.archive.checkpoints.values(), key=lambda one: (one["at"], one["id"]), reverse=True))
+        return iter(sorted(self.archive.checkpoints.values(), key=rank_of, reverse=True))
 
     def older_than(self, id: str) -> Iterator[Entry]:
         """What `newest_first` gives after a checkpoint. An id that the thread lacks is compared with the others."""
@@ -104,8 +109,9 @@ class Thread:
         return (entry for entry in self.newest_first() if entry["id"] < id)
 
     def may_use_tail(self) -> bool:
-        """Whether there is history to read, and the node has all that is known of it."""
-        return bool(self.version) and not self.whole and not self.unsent_entries
+        """Whether there is history to read, the node has all that is known of it, and the thread is ranked."""
+        ranked = any(head.get("ranked") for head in self.heads(""))
+        return bool(self.version) and not self.whole and not self.unsent_entries and ranked
 
     def split_subgraphs(self) -> set[str]:
         """The subgraphs with a memory of their own that have several branches. Those are not merged."""
@@ -141,9 +147,11 @@ class Thread:
         def over(place: Place) -> bool:
             return place in ended or place in self.archive.continued or place in self.archive.deleted
 
-        # One call of a subgraph is over with the step of the root graph that made the call.
+        # One call of a subgraph is over with the step of the root graph that made the call. The newest checkpoint stays
+        # all the same, because `tick` and `tail` rely on finding that checkpoint in the context.
+        older = sorted(heads, key=lambda place: rank_of(entries[heads[place]]))[:-1]
+        ended.update([place for place in older if over(("", entries[heads[place]].get("root", "")))])
         tasks = [name for name, one in entries.items() if one["kind"] == "writes"]
-        ended.update([place for place, name in heads.items() if over(("", entries[name].get("root", "")))])
         old = {place_of(one) for one in self.legacy.values()}
         kept = [name for name in tasks if (place := place_of(entries[name])) in heads or place in old]
         return self.archive.with_values(one for one in (*kept, *heads.values()) if not over(place_of(entries[one])))

@@ -11,7 +11,7 @@ from langgraph.checkpoint.base import WRITES_IDX_MAP, ChannelVersions, Checkpoin
 
 from .._errors import CausewayError, Stopped
 from .._questions import by_saver
-from .archive import INTERRUPT, Entry, Place, place_of
+from .archive import INTERRUPT, Entry, Place, before, place_of
 from .calls import is_stand_in, open_caller, with_stand_ins
 from .deltas import history
 from .edits import LOST, REDACTED, UNREAD, revision_of
@@ -80,6 +80,8 @@ class Writer:
             entry["turn"] = self.run.turn
         if over := over - {parent_id, checkpoint["id"]}:
             entry["over"] = sorted(over)
+        if not ns and all(self.thread.archive.checkpoints.get(place, {}).get("ranked") for place in before(entry)):
+            entry["ranked"] = True  # see `tail`
         if ":" in ns and (root := (metadata.get("parents") or {}).get("")):
             entry["root"] = root
         if self.channel and not ns:
