@@ -139,6 +139,7 @@ func AskUntilDecided(h Host, ask protocol.ClaimAsk) (told *protocol.ClaimTold, f
 	fallback = h.Breaker().ask(h, ask.Space, func() coreReply {
 		told = h.AskClaim(ask)
 		for pause := firstAskPause; told != nil && told.Waits != "" && pause <= lastAskPause && h.ClientWaits(); pause *= 2 {
+			h.Breaker().Heard() // the core answers, although it has not decided
 			h.Pause(pause)
 			told = h.AskClaim(ask)
 		}
