@@ -120,7 +120,7 @@ func TestHistoryEqualsFreshRead(t *testing.T) {
 		for _, order := range []string{"turns", "chat"} {
 			writeAtRandom(t, random, []string{here.URL, here.URL, here.URL, there.URL}[random.IntN(4)], order)
 			if random.IntN(4) > 0 {
-				wantFreshHistory(t, via.client.Session("default", order), []int{0, 0, 1, 5}[random.IntN(4)])
+				wantFreshHistory(t, here.URL, via.client.Session("default", order), []int{0, 0, 1, 5}[random.IntN(4)])
 			}
 		}
 	}
@@ -168,7 +168,7 @@ func writeAtRandom(t *testing.T, random *rand.Rand, node, order string) {
 }
 
 // wantFreshHistory compares a history with fresh reads before and after it, between which nothing has arrived.
-func wantFreshHistory(t *testing.T, s *client.Session, n int) {
+func wantFreshHistory(t *testing.T, node string, s *client.Session, n int) {
 	t.Helper()
 	show := func(messages []session.Message, err error) string {
 		if client.IsCode(err, "session_not_found", "session_erased", "session_expired") {
@@ -188,13 +188,20 @@ func wantFreshHistory(t *testing.T, s *client.Session, n int) {
 		}
 		return string(text)
 	}
+	// A write that arrives shows an expired session again, perhaps only for the millisecond that its expiry gave it.
+	held := func() string {
+		var page struct{ Held string }
+		e2etest.Call(t, "GET", node+client.Path("default", "", "/changes?held=true&limit=1"), nil, 200, &page)
+		return page.Held
+	}
 	for {
+		heldBefore := held()
 		before := show(s.Tail(t.Context(), cmp.Or(n, 1000)))
 		got := show(s.History(t.Context(), n))
 		if got == before {
 			return
 		}
-		if show(s.Tail(t.Context(), cmp.Or(n, 1000))) == before {
+		if show(s.Tail(t.Context(), cmp.Or(n, 1000))) == before && (before != "gone" || held() == heldBefore) {
 			t.Fatalf("the last %d of %s are\n%s\nwant\n%s", n, s.ID, got, before)
 		}
 	}
