@@ -61,6 +61,9 @@ func (w *world) judgeMixed() {
 		log, shown, touched := n.mixedLog(), markersIn(&v), map[string]bool{}
 		for _, q := range w.mixing {
 			for _, try := range q.tries {
+				for _, marker := range try.discarded {
+					touched[marker] = true
+				}
 				for _, marker := range try.removed {
 					touched[marker] = true
 					if !slices.ContainsFunc(try.ops, log.has) {
