@@ -46,13 +46,13 @@ func Clears(by, op *session.Op) bool {
 	return removes && !moves && by.Deps.Covers(op.Dot)
 }
 
-// sameRequest reports whether two ops come from the same part of one request. Without a key, they are copies after a fork.
+// sameRequest reports whether two ops come from the same part of one request. Without a client's key, they are copies after a fork.
 // The stamp alone does not tell that, because nodes whose clocks are behind give the same stamp to different writes.
 func sameRequest(a, b *session.Op) bool {
 	if a.ClientKey() != b.ClientKey() || a.KeyIndex != b.KeyIndex || a.Request != b.Request {
 		return false
 	}
-	return a.Key != "" || a.Stamp == b.Stamp && a.Dot.Origin.Node() == b.Dot.Origin.Node() && slices.Equal(ledger.ValuesOf(a), ledger.ValuesOf(b))
+	return a.ClientKey() != "" || a.Stamp == b.Stamp && a.Dot.Origin.Node() == b.Dot.Origin.Node() && slices.Equal(ledger.ValuesOf(a), ledger.ValuesOf(b))
 }
 
 // editsOneOf reports whether op edits a message that one of the ops has put, and had seen that put.
