@@ -155,6 +155,7 @@ type Call struct {
 	Core     bool     // acknowledged at level "core"; else "local"
 	Queued   bool     // level "local" because of a backlog that moved, in frames which the plan made smaller than the product's
 	Version  string   // that the answer named
+	Origin   string   // under which the node made the call's ops, even without an answer; empty if it made none, or if that is not known
 	Replayed bool     // the answer said that the key was known, so nothing was written
 	Clears   bool     // an Open that found the session expired, and removed its content
 	Again    bool     // it was written as a new request, because such an Open had removed the earlier use of its key

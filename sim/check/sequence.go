@@ -279,14 +279,27 @@ func (q *sequence) firstMovedBehind(v *view, w int32, began time.Duration) int32
 			continue
 		}
 		tries := q.s.writes[v.puts[i]].req.calls
-		shown := slices.IndexFunc(tries, func(try int32) bool {
-			return q.s.ix.mayWriteAs(calls[try].Node, v.seen.Messages[i].Origin) && calls[try].Outcome != Refused
-		})
+		shown := q.s.ix.findTry(tries, v.seen.Messages[i].Origin)
 		if shown > 0 && calls[tries[0]].Begin < began && calls[tries[shown]].End > began {
 			return int32(i + 1)
 		}
 	}
 	return int32(len(v.puts) + 1)
+}
+
+// findTry returns the index of the try that made a message under an origin, or -1. A node that has lost a message takes the
+// retry under a new origin, so the nodes decide only if no try is known to have the origin.
+func (ix *index) findTry(tries []int32, origin string) int {
+	calls := ix.h.Calls
+	known := slices.IndexFunc(tries, func(try int32) bool {
+		return origin != "" && calls[try].Origin == origin && calls[try].Outcome != Refused
+	})
+	if known >= 0 {
+		return known
+	}
+	return slices.IndexFunc(tries, func(try int32) bool {
+		return ix.mayWriteAs(calls[try].Node, origin) && calls[try].Outcome != Refused
+	})
 }
 
 // mayWriteAs reports whether a node may be the author of an origin's ops. A clone has the name of its original, so the
