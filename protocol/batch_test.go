@@ -280,8 +280,10 @@ func TestLastFrameAtASingleCoreNodeIsNoProofOfEarlierFrames(t *testing.T) {
 	if len(acked) > 0 || later <= lastOf(batch) {
 		t.Fatalf("without a receipt, %v are at level core and the upload is at %d; want none, and more than %d", acked, later, lastOf(batch))
 	}
-	step(Received{Message: Receipts{[]Receipt{{f, backlogHead(later), "core-1", "i"}}}})
-	if want := []FeedSeq{{f, later}, {f, answer()}}; !slices.Equal(acked, want) {
-		t.Errorf("after the receipt and the next answer, %v are at level core, want %v", acked, want)
+	for _, seq := range []vclock.Seq{lastOf(batch), later} {
+		step(Received{Message: Receipts{[]Receipt{{f, backlogHead(seq), "core-1", "i"}}}})
+	}
+	if want := []FeedSeq{{f, lastOf(batch)}, {f, later}, {f, answer()}}; !slices.Equal(acked, want) {
+		t.Errorf("after two receipts and the next answer, %v are at level core, want %v", acked, want)
 	}
 }

@@ -34,7 +34,7 @@ func (e *Edge) packer(f *upFeed) string {
 // acked tells that the stream has a feed of our own up to a number, if that means that the stores take it.
 func (e *Edge) acked(f *upFeed, head Head, out *EdgeOutput) {
 	if f.unproved != 0 {
-		f.unproved = max(f.unproved, head.Seq)
+		f.withheld = max(f.withheld, head.Seq)
 	} else if !e.acksOnReceipt() {
 		out.Acked = append(out.Acked, FeedSeq{f.Feed, head.Seq})
 	}

@@ -200,11 +200,14 @@ func (e *Edge) settle(at Instant, f *upFeed, c claim, ours Chain, out *EdgeOutpu
 		if f.own && e.stores[c.store] != nil && e.stores[c.store].incarnation == c.incarnation {
 			e.count(at, f, c, out)
 		}
-		if f.own && (e.acksOnReceipt() || f.unproved != 0) && c.Seq > 0 { // the store has it from the stream
+		if f.own && (e.acksOnReceipt() || f.withheld != 0) && c.Seq > 0 { // the store has it from the stream
 			out.Acked = append(out.Acked, FeedSeq{f.Feed, c.Seq})
 		}
 		if c.Seq >= f.unproved {
 			f.unproved = 0
+		}
+		if c.Seq >= f.withheld {
+			f.withheld = 0
 		}
 		if !f.own && f.carry != 0 {
 			e.arrived(at, f, c.Seq, out)

@@ -55,7 +55,8 @@ type upFeed struct {
 	expected bool   // expect is known
 	doubts   int    // times that the stores were asked about another chain in the stream
 
-	unproved vclock.Seq // own feeds: up to here level core needs a receipt, see [Edge.doubtsLastFrame]; 0: nothing does
+	unproved vclock.Seq // own feeds: the stream's word counts only after a receipt up to here, see [Edge.doubtsLastFrame]; else 0
+	withheld vclock.Seq // how far the stream has acknowledged the feed meanwhile: up to here receipts give level core; else 0
 
 	batchFrames int // of the next batch; below 2: the feed sends single frames
 	storePace   storePace
