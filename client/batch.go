@@ -44,7 +44,8 @@ func (s *Session) Replace(ctx context.Context, list []Draft) error {
 }
 
 // Compact replaces the messages with the ids in replaces by a summary, followed by the stored messages in keep. It is one
-// commit, and needs the right to erase. All other messages, the context and the deadline stay.
+// commit, and needs the right to erase. Answers that those messages had regenerated go too. All other messages, the
+// context and the deadline stay.
 func (s *Session) Compact(ctx context.Context, replaces []string, summary []Draft, keep ...string) error {
 	history := make([]any, 0, len(summary)+len(keep))
 	for _, d := range summary {

@@ -531,7 +531,8 @@ export class Session {
   /** Takes away what the session has at this node. What others write at the same time stays. It waits behind the session's
    * queued writes. If there are none and no node answers, it fails like a read. */
   clear(options?: CallOptions): Promise<SessionDocument>;
-  /** Replaces the messages with the given ids in one commit. `{ keep: id }` keeps a stored message at its place in the list. */
+  /** Replaces the messages with the given ids, and the answers that they had regenerated, in one commit.
+   * `{ keep: id }` keeps a stored message at its place in the list. */
   compact(replaces: string[], messages: (NewMessage | { keep: string })[], options?: WriteOptions): Promise<{ messages: string[]; version: Version }>;
   /** Erases the session and the earlier ones of its name at all nodes. The name can be used again. */
   erase(): Promise<{ session: string; erased: true; version: Version }>;

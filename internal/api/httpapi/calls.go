@@ -56,7 +56,7 @@ func (a *api) sessionRoutes() []route.Route {
 			Summary: "Clear the content that this node has of the session; concurrent writes at other nodes stay",
 			Answer:  documentAnswer{}, Status: 200, Scope: access.ToErase, Write: true, Query: briefQuery, Serve: a.changing(readClear)},
 		{Method: http.MethodPost, Path: route.SessionPath + "/compact", Name: "compact-session",
-			Summary: "Replace the messages that you have read, for example by a summary; everything else stays",
+			Summary: "Replace the messages that you have read, and the discarded branches beside them, for example by a summary",
 			Body:    compactSchema{}, Answer: compactAnswer{}, Status: 200, Scope: access.ToErase, Write: true, Serve: a.compactSession},
 		{Method: http.MethodPatch, Path: route.SessionPath + "/context", Name: "patch-context",
 			Summary: "Change the context by a merge patch (RFC 7396)",

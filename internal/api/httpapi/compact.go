@@ -11,7 +11,7 @@ import (
 
 type (
 	compactSchema struct {
-		Replaces []string `json:"replaces" doc:"ids of the messages that you have read; all others stay"`
+		Replaces []string `json:"replaces" doc:"ids of the messages that you have read; the discarded branches beside them go too, and all others stay"`
 		Messages []any    `json:"messages" doc:"the new history: messages as for an append but without parent, or {\"keep\": ID} for a stored one"`
 	}
 	compactAnswer struct {

@@ -21,21 +21,22 @@ type discarding struct {
 	found   map[string]bool // by id
 }
 
-// findDiscarded returns the ids of the hidden messages that the compaction would bring back. gone reports whether the
-// compaction removes a message that its client has named.
-func (c *clearing) findDiscarded(stored []storedMessage, gone func(id string) bool) (_ map[string]bool, err error) {
+// findDiscarded returns the ids of the hidden messages that the compaction would bring back, apart from pinned ones. named
+// lists what its client replaces or keeps, and gone reports whether the compaction removes such a message.
+func (c *clearing) findDiscarded(stored []storedMessage, named []string, gone func(id string) bool) (_ map[string]bool, err error) {
 	rw := c.cmd.Rewrite
 	d := discarding{Reading: views.Reading{Source: c.Source}, replies: map[string][]storedMessage{}, found: map[string]bool{}}
 	for _, msg := range stored {
 		d.replies[msg.parent] = append(d.replies[msg.parent], msg)
 	}
-	replaced := session.Among(rw.Replaces)
+	isNamed := session.Among(named)
 	for _, msg := range stored {
-		if !replaced(msg.id) || len(d.replies[msg.parent]) < 2 {
+		if !isNamed(msg.id) || len(d.replies[msg.parent]) < 2 {
 			continue
 		}
-		// Who removes only the new reply, and writes nothing in its place, takes the regeneration or the edit back.
-		takesBack := gone(msg.id) && len(rw.Drafts) == 0 && !gone(msg.parent)
+		// Who removes just the new branch, and writes nothing in its place, takes the regeneration or the edit back.
+		parentGone := gone(msg.parent) || msg.parent == "" && msg.entry.Root
+		takesBack := len(rw.Drafts) == 0 && !parentGone && d.isBranchGone(msg, gone)
 		if takesBack || !gone(msg.id) && staysUnderParent(rw.Plan, msg) {
 			continue
 		}
@@ -48,7 +49,26 @@ func (c *clearing) findDiscarded(stored []storedMessage, gone func(id string) bo
 			return nil, err
 		}
 	}
-	return d.found, nil
+	if len(d.found) == 0 {
+		return nil, nil
+	}
+	pins, err := session.PinnedMessages(c.tx, c.Space, c.Session, c.Head)
+	for _, pin := range pins {
+		delete(d.found, pin.ID)
+	}
+	return d.found, err
+}
+
+// isBranchGone reports whether a compaction removes a message, its last reply, the last reply to that, and so on.
+func (d *discarding) isBranchGone(msg storedMessage, gone func(id string) bool) bool {
+	for range len(d.replies) + 1 { // no branch is longer
+		replies := d.replies[msg.id]
+		if !gone(msg.id) || len(replies) == 0 {
+			break
+		}
+		msg = replies[len(replies)-1]
+	}
+	return gone(msg.id)
 }
 
 // staysUnderParent reports whether a plan keeps a message as the reply to its present parent.

@@ -25,6 +25,8 @@ func TestCompactionBringsNoDiscardedBranchBack(t *testing.T) {
 		"the last turn":         {[]string{"q2", "a2"}, nil, true, "q1 a1 summary", "q1 olda1 a1 summary"},
 		"no summary":            {[]string{"q1", "a1"}, nil, false, "q2 a2", "oldq2 olda2 q2 a2"},
 		"the answer is kept":    {[]string{"q1", "a1"}, []string{"a1"}, true, "summary a1 q2 a2", "summary a1 oldq2 olda2 q2 a2"},
+		"the rest is kept":      {[]string{"q1", "a1"}, []string{"q2", "a2"}, true, "summary q2 a2", "summary q2 a2"},
+		"a question is trimmed": {[]string{"q2"}, nil, false, "q1 a1 a2", "q1 olda1 a1 a2"},
 		"the turn is kept":      {[]string{"q1", "a1"}, []string{"q1", "a1"}, true, "summary q1 a1 q2 a2", "summary q1 olda1 a1 oldq2 olda2 q2 a2"},
 		"an edit is taken back": {[]string{"q2", "a2"}, nil, false, "q1 a1 oldq2 olda2", "q1 olda1 a1 oldq2 olda2"},
 	} {
@@ -73,6 +75,41 @@ func TestCompactionKeepsWhatAnotherSiteAddedToADiscardedBranch(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got, want := enginetest.Contents(here.Messages("s", session.Query{})), "summary thanks"; got != want {
+		t.Errorf("the session has %q, want %q", got, want)
+	}
+}
+
+func TestSlidingWindowBringsNoDiscardedBranchBack(t *testing.T) {
+	t.Parallel()
+	r := enginetest.NewReplica(t, "a")
+	r.Do("s", session.OpenSession{})
+	reply(r, "", "user", "oldq1")
+	reply(r, "", "user", "q1")
+	reply(r, "q1", "user", "oldq2")
+	reply(r, "q1", "user", "q2")
+	for _, step := range [][2]string{{"q1", "q2"}, {"q2", ""}} {
+		if err := r.Rewrite("s", "", &session.Rewrite{Compacts: true, Replaces: step[:1]}); err != nil {
+			t.Fatal(err)
+		}
+		if got := enginetest.Contents(r.Messages("s", session.Query{Model: true})); got != step[1] {
+			t.Errorf("without %s, a model is shown %q, want %q", step[0], got, step[1])
+		}
+	}
+}
+
+func TestCompactionKeepsAPinOfADiscardedBranch(t *testing.T) {
+	t.Parallel()
+	r := enginetest.NewReplica(t, "a")
+	r.Do("s", session.OpenSession{})
+	reply(r, "", "user", "question")
+	reply(r, "question", "assistant", "first")
+	r.Do("s", session.Append{Messages: []session.Draft{{Role: "user", Content: []byte(`"allergy"`), Metadata: []byte(`{"pinned":true}`)}}})
+	reply(r, "question", "assistant", "second")
+	rw := &session.Rewrite{Compacts: true, Replaces: []string{"question", "second"}}
+	if err := r.Rewrite("s", "", rw, session.Draft{Role: "system", Content: []byte(`"summary"`)}); err != nil {
+		t.Fatal(err)
+	}
+	if got, want := enginetest.Contents(r.Messages("s", session.Query{})), "summary allergy"; got != want {
 		t.Errorf("the session has %q, want %q", got, want)
 	}
 }

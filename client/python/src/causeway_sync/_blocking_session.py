@@ -129,7 +129,8 @@ class Session:
     def compact(self, replaces: Sequence[str], messages: Sequence[NewMessage]) -> list[str]:
         """Replaces the messages with the given ids in one commit, and returns the ids of the new ones.
 
-        ``{"keep": id}`` among ``messages`` keeps a stored message at that place. Everything else in the session stays.
+        ``{"keep": id}`` among ``messages`` keeps a stored message at that place. Answers that the replaced ones had
+        regenerated go too. Everything else in the session stays.
         """
         return self._run(self._calls.compact(replaces, messages))
 
