@@ -36,6 +36,7 @@ func (d *disk) noteWritten() {
 	for _, op := range d.tried {
 		op = w.ledger.Commit(op, w.now)
 		op.AtCore = op.AtCore || d.n.core != nil
+		w.ledger.NoteOpsAhead(op, d.holds)
 		d.holds.Wrote = append(d.holds.Wrote, op)
 		w.judged["no fork without a memory snapshot (I15)"]++
 		if len(w.ledger.OpsAt(op.Space, op.Dot)) > 1 {

@@ -22,6 +22,7 @@ type Ledger struct {
 	byName map[string]*Write
 	byHash map[protocol.Hash]*Op
 	at     map[opName][]*Op // more than one where a feed forked
+	ahead  map[opName]bool  // the places of ops that were written ahead of a command's ops; see [Ledger.NoteOpsAhead]
 	remote map[int]bool     // the calls that were answered at level remote
 }
 
@@ -79,7 +80,10 @@ func (c Disk) Has(op *Op) bool {
 
 // New returns an empty ledger.
 func New() *Ledger {
-	return &Ledger{byName: map[string]*Write{}, byHash: map[protocol.Hash]*Op{}, at: map[opName][]*Op{}, remote: map[int]bool{}}
+	return &Ledger{
+		byName: map[string]*Write{}, byHash: map[protocol.Hash]*Op{},
+		at: map[opName][]*Op{}, ahead: map[opName]bool{}, remote: map[int]bool{},
+	}
 }
 
 // writeName names a write by what stays the same when the write is stored again under another origin.
@@ -144,6 +148,18 @@ func (l *Ledger) Commit(op *Op, now time.Duration) *Op {
 	}
 	l.add(op, &Write{author: op.by.node, At: now})
 	return op
+}
+
+// NoteOpsAhead records the numbers between an op that a disk commits and the last op of that feed on the disk. A feed has no
+// gaps, so the author has used those numbers for ops that no answer lists, such as [session.Saw].
+func (l *Ledger) NoteOpsAhead(op *Op, disk Disk) {
+	for seq := op.Dot.Seq - 1; seq > 0; seq-- {
+		place := opName{op.Feed(), seq}
+		if slices.ContainsFunc(l.at[place], disk.Has) {
+			return
+		}
+		l.ahead[place] = true
+	}
 }
 
 // Writes returns all writes, oldest first. The caller must not change the slice.
@@ -217,7 +233,7 @@ func (l *Ledger) Disputed() map[*Op]bool {
 func (l *Ledger) Renumbered() map[string]bool {
 	values := map[string]bool{}
 	for _, write := range l.writes {
-		if op := &write.Ops[0].Op; len(write.Ops) > 1 || len(l.at[placeOf(op)]) > 1 {
+		if op := &write.Ops[0].Op; len(write.Ops) > 1 || len(l.at[placeOf(op)]) > 1 || l.ahead[placeOf(op)] {
 			for _, v := range ValuesOf(op) {
 				values[v] = true
 			}

@@ -1,6 +1,7 @@
 package ledger
 
 import (
+	"maps"
 	"slices"
 	"testing"
 
@@ -23,5 +24,28 @@ func TestEmptiedTwinsKeepTheirValues(t *testing.T) {
 		if got := l.WriteByHash(&blanked, hash).Values(); !slices.Equal(got, []string{value}) {
 			t.Errorf("the values of the %s edit are %q", value, got)
 		}
+	}
+}
+
+// One copy of a process uses the number 3 for a message, and the other copy for an op that no answer lists. Only that
+// message is renumbered: not the shared one before the snapshot, nor one that the other copy has received.
+func TestOpAheadRenumbersTheMessageAtItsPlace(t *testing.T) {
+	t.Parallel()
+	l := New()
+	commit := func(disk *Disk, seq vclock.Seq, value string) *Op {
+		put := session.Op{Dot: vclock.Dot{Origin: "edge-1~a", Seq: seq}, Body: session.Put{Content: []byte(`"` + value + `"`)}}
+		op := l.Commit(NewOp(put, protocol.HashOp([]byte(value)), nil, 1), 0)
+		l.NoteOpsAhead(op, *disk)
+		disk.Wrote = append(disk.Wrote, op)
+		return op
+	}
+	var original Disk
+	commit(&original, 1, "shared")
+	resumed := original.Clone()
+	resumed.Received = append(resumed.Received, commit(&original, 2, "received"))
+	commit(&original, 3, "collides")
+	commit(&resumed, 4, "behind")
+	if got := l.Renumbered(); !maps.Equal(got, map[string]bool{"collides": true}) {
+		t.Errorf("the renumbered values are %v", got)
 	}
 }
