@@ -22,11 +22,11 @@ import (
 // FetchContents implements [repair.Host].
 func (h repairHost) FetchContents(ask protocol.ContentsAsk) ([]byte, error) {
 	n := h.n
-	if n.half.loop == nil || n.half.loop.AttachedTo() == "" {
+	if n.half.loop == nil || n.half.loop.HistorySource() == "" {
 		n.sleep(0)
 		return nil, session.ErrHistoryAway
 	}
-	core := n.half.loop.AttachedTo()
+	core := n.half.loop.HistorySource()
 	answer, err := n.awaitAnswer(storeread.SessionTimeout, func(answered func([]byte)) {
 		n.w.bus.request(n, protocol.SessionSubject(core), ask, "contents", n.w.byName[core], (*node).answerSession, answered)
 	})

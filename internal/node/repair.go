@@ -107,7 +107,7 @@ func (h repairHost) Fetch(source string, ask protocol.OpAsk) ([]byte, error) {
 func (h repairHost) FetchContents(ask protocol.ContentsAsk) ([]byte, error) {
 	var core string
 	if s := h.uplink; s != nil {
-		s.call(func(u *uplink.Uplink) { core = u.AttachedTo() })
+		s.call(func(u *uplink.Uplink) { core = u.HistorySource() })
 	}
 	if core == "" {
 		return nil, session.ErrHistoryAway

@@ -62,6 +62,7 @@ type Uplink struct {
 	wake, visit, carry protocol.Instant
 
 	core     string          // see AttachedTo
+	history  string          // see HistorySource
 	unread   []protocol.Feed // feeds that have grown and whose heads are damaged
 	cursors  Cursors
 	rebasing rebasing
@@ -289,7 +290,7 @@ func (u *Uplink) step(in protocol.EdgeInput) {
 		u.checkpoints = storedCheckpoints{around: u.around}
 	}
 	u.wake = out.WakeAt
-	u.noteCore(out.Facts)
+	u.noteCore(in, out.Facts)
 	u.stores.note(in, out.Facts)
 	u.alerts.noteStuck(in, &out)
 	u.alerts.notePaused(in, out.Facts, u.core != "")
@@ -389,14 +390,26 @@ func (u *Uplink) atEdge() bool { return u.cfg.Refill == nil && !u.cfg.Machine.Up
 // AttachedTo names the core node that an edge is attached to; empty: none.
 func (u *Uplink) AttachedTo() string { return u.core }
 
-// noteCore keeps what [Uplink.AttachedTo] gives.
-func (u *Uplink) noteCore(facts []protocol.Fact) {
+// HistorySource names the core node that an edge may ask for its old messages; empty: none. That node stays the source while
+// the edge is detached because it cannot store a delivery, since the repair that lets it store again may need those messages.
+func (u *Uplink) HistorySource() string { return u.history }
+
+// noteCore keeps what [Uplink.AttachedTo] and [Uplink.HistorySource] give.
+func (u *Uplink) noteCore(in protocol.EdgeInput, facts []protocol.Fact) {
+	if _, down := in.(protocol.LinkDown); down {
+		u.history = ""
+	}
 	for _, f := range facts {
 		switch f := f.(type) {
 		case protocol.AttachGranted:
-			u.core = f.Core
-		case protocol.AttachFailed, protocol.AttachmentLost:
+			u.core, u.history = f.Core, f.Core
+		case protocol.AttachFailed:
+			u.core, u.history = "", ""
+		case protocol.AttachmentLost:
 			u.core = ""
+			if f.Reason != "ingest" {
+				u.history = ""
+			}
 		}
 	}
 }

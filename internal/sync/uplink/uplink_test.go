@@ -300,3 +300,19 @@ func TestMachineLearnsOfAnOriginBetweenItsFeeds(t *testing.T) {
 		t.Errorf("the machine heard of %q, want %q", got, want)
 	}
 }
+
+// Damage that fails each delivery ends each attachment at once, and its repair may need old messages from the core.
+func TestHistoryIsFetchedWhileDeliveriesFail(t *testing.T) {
+	t.Parallel()
+	u := startUplink(syncfixture.NewHost(t, "edge-1"), Config{})
+	for reason, want := range map[string]string{"ingest": "core-1", "silence": ""} {
+		u.noteCore(protocol.Wake{}, []protocol.Fact{protocol.AttachGranted{Core: "core-1"}, protocol.AttachmentLost{Core: "core-1", Reason: reason}})
+		if got := u.HistorySource(); got != want || u.AttachedTo() != "" {
+			t.Errorf("after %s: the source is %q, and the edge is attached to %q; want %q and none", reason, got, u.AttachedTo(), want)
+		}
+		u.Input(protocol.LinkDown{})
+		if got := u.HistorySource(); got != "" {
+			t.Errorf("without a link the source is %q", got)
+		}
+	}
+}
