@@ -166,7 +166,7 @@ func (w *world) mixed(n *node) bool { return len(w.forksAt(n)) > 0 }
 // reusesNumber reports whether a memory snapshot has given a number of a version to two ops; see [check.Call].Reused.
 func (w *world) reusesNumber(space string, v vclock.Vector) bool {
 	for origin, seq := range v.All() {
-		if w.thawed[origin] && len(w.ledger.OpsAt(space, vclock.Dot{Origin: origin, Seq: seq})) > 1 {
+		if w.thawed[origin] && w.ledger.UsedTwice(space, vclock.Dot{Origin: origin, Seq: seq}) {
 			return true
 		}
 	}

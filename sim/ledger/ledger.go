@@ -170,6 +170,14 @@ func (l *Ledger) OpsAt(space string, d vclock.Dot) []*Op {
 	return l.at[opName{protocol.Feed{Space: space, Origin: d.Origin}, d.Seq}]
 }
 
+// UsedTwice reports whether two ops were written under a dot. One of the two may be an op that no answer lists; see
+// [Ledger.NoteOpsAhead]. Such an op is in [Ledger.OpsAt] only after the network has carried it, and then has no process.
+func (l *Ledger) UsedTwice(space string, d vclock.Dot) bool {
+	place := opName{protocol.Feed{Space: space, Origin: d.Origin}, d.Seq}
+	listedInAnswer := func(op *Op) bool { return op.by != process{} }
+	return len(l.at[place]) > 1 || l.ahead[place] && slices.ContainsFunc(l.at[place], listedInAnswer)
+}
+
 // NoteRemote records that a call was acknowledged at level remote.
 func (l *Ledger) NoteRemote(call int) { l.remote[call] = true }
 

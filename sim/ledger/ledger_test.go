@@ -49,3 +49,27 @@ func TestOpAheadRenumbersTheMessageAtItsPlace(t *testing.T) {
 		t.Errorf("the renumbered values are %v", got)
 	}
 }
+
+// Both copies of a process use the number 2, one of them for an op that no answer lists. Only one copy uses the number 3,
+// for another such op, which the network carries.
+func TestOpAheadUsesANumberTwiceOnlyBesideAnotherOp(t *testing.T) {
+	t.Parallel()
+	l := New()
+	dot := func(seq vclock.Seq) vclock.Dot { return vclock.Dot{Origin: "edge-1~a", Seq: seq} }
+	commit := func(disk *Disk, seq vclock.Seq, value string) {
+		op := l.Commit(NewOp(session.Op{Dot: dot(seq), Body: session.Put{}}, protocol.HashOp([]byte(value)), nil, 1), 0)
+		l.NoteOpsAhead(op, *disk)
+		disk.Wrote = append(disk.Wrote, op)
+	}
+	var original Disk
+	commit(&original, 1, "shared")
+	resumed := original.Clone()
+	commit(&original, 2, "collides")
+	commit(&resumed, 4, "behind")
+	l.add(&Op{Op: session.Op{Dot: dot(3), Body: session.Saw{}}}, &Write{})
+	for seq, want := range map[vclock.Seq]bool{1: false, 2: true, 3: false, 4: false} {
+		if got := l.UsedTwice("", dot(seq)); got != want {
+			t.Errorf("number %d is used twice: %v, want %v", seq, got, want)
+		}
+	}
+}
