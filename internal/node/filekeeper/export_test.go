@@ -32,7 +32,13 @@ func (k *Keeper) LookAfter(space, id string, passed time.Duration) {
 }
 
 // EndStay looks at a session as if its removed files had stayed for long enough.
-func (k *Keeper) EndStay(space, id string) { k.LookAfter(space, id, k.longestStay()) }
+// No stay ends before the migration that records the uploads, which runs in the background, so EndStay waits for that.
+func (k *Keeper) EndStay(space, id string) {
+	for deadline := time.Now().Add(time.Minute); !k.uploadsRecorded() && time.Now().Before(deadline); {
+		time.Sleep(time.Millisecond)
+	}
+	k.LookAfter(space, id, k.longestStay())
+}
 
 // IsRemoved decides what a read of a file does, and reads the store through r.
 func (k *Keeper) IsRemoved(r session.Reader, f protocol.File) (bool, error) {
