@@ -66,7 +66,7 @@ func TestOpAheadUsesANumberTwiceOnlyBesideAnotherOp(t *testing.T) {
 	resumed := original.Clone()
 	commit(&original, 2, "collides")
 	commit(&resumed, 4, "behind")
-	l.add(&Op{Op: session.Op{Dot: dot(3), Body: session.Saw{}}}, &Write{})
+	l.add(&Op{Dot: dot(3), Body: session.Saw{}}, &Write{})
 	for seq, want := range map[vclock.Seq]bool{1: false, 2: true, 3: false, 4: false} {
 		if got := l.UsedTwice("", dot(seq)); got != want {
 			t.Errorf("number %d is used twice: %v, want %v", seq, got, want)

@@ -25,7 +25,7 @@ type discarding struct {
 // lists what its client replaces or keeps, and gone reports whether the compaction removes such a message.
 func (c *clearing) findDiscarded(stored []storedMessage, named []string, gone func(id string) bool) (_ map[string]bool, err error) {
 	rw := c.cmd.Rewrite
-	d := discarding{Reading: views.Reading{Source: c.Source}, replies: map[string][]storedMessage{}, found: map[string]bool{}}
+	d := discarding{Source: c.Source, replies: map[string][]storedMessage{}, found: map[string]bool{}}
 	for _, msg := range stored {
 		d.replies[msg.parent] = append(d.replies[msg.parent], msg)
 	}
