@@ -2,13 +2,16 @@ package bus
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/nats-io/nats.go/jetstream"
@@ -27,7 +30,7 @@ func TestHolesOfTheLeaderAreReadFromFollowers(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	for i, lost := range [][]string{{"m1", "m4", "m5", "m7", "m9"}, {"m1", "m4", "m7"}, {"m5", "m7"}} {
+	for i, lost := range [][]string{{"m1", "m4", "m5", "m7", "m9"}, {"m1", "m4", "m7"}, {"m5", "m7", "m9"}} {
 		name, data := awaitInBlock(t, configs[i].Dir, "m9")
 		for _, text := range lost {
 			data = bytes.Replace(data, []byte("\r\n"+text), []byte("\r\nxx"), 1)
@@ -54,9 +57,13 @@ func TestHolesOfTheLeaderAreReadFromFollowers(t *testing.T) {
 	if err := r.loop.Quiet(); err == nil {
 		t.Fatal("the first consumer was silent before the end: no error, want one")
 	}
-	if err := r.loop.Quiet(); err != nil {
-		t.Fatal(err)
-	}
+	await(t, "the reader is at the end", func() bool { // on a busy machine a follower can be silent for a whole search
+		err := r.loop.Quiet()
+		if err != nil {
+			t.Log(err)
+		}
+		return r.loop.Pos.Seq == 9
+	})
 	batch, _ := r.queue.take(t.Context())
 	var got []string
 	for _, m := range batch.Msgs {
@@ -68,6 +75,78 @@ func TestHolesOfTheLeaderAreReadFromFollowers(t *testing.T) {
 	if _, err := r.loop.Check(); err != nil {
 		t.Errorf("the position after a follower's message: %v", err)
 	}
+}
+
+// A follower that keeps up with the leader may have the only copy of a message, so its silence does not mean "no more".
+func TestSilentFollowerIsAwaitedIfItIsCurrent(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		consumer *jetstream.ConsumerInfo // nil: no consumer can be made
+		current  bool
+		want     error
+	}{
+		"no consumer":           {nil, true, errFollowerSilent},
+		"no consumer, lagging":  {nil, false, nil},
+		"request lost":          {&jetstream.ConsumerInfo{NumPending: 1}, true, errFollowerSilent},
+		"request lost, lagging": {&jetstream.ConsumerInfo{NumPending: 1}, false, nil},
+		"message lost":          {&jetstream.ConsumerInfo{Delivered: jetstream.SequenceInfo{Consumer: 1}}, true, errFollowerSilent},
+		"at its end":            {&jetstream.ConsumerInfo{}, true, nil},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				r := (&Bus{log: slog.New(slog.DiscardHandler)}).newReader(t.Context(), 0, Position{})
+				r.stream = silentStream{follower: &jetstream.PeerInfo{Name: "core-2", Current: c.current}, consumer: c.consumer}
+				cursors, _, err := r.Followers(1)
+				if c.consumer != nil {
+					_, err = cursors[0]()
+				}
+				if !errors.Is(err, c.want) {
+					t.Errorf("got %v, want %v", err, c.want)
+				}
+			})
+		})
+	}
+}
+
+// silentStream has one follower, whose consumer brings no message.
+type silentStream struct {
+	jetstream.Stream
+	follower *jetstream.PeerInfo
+	consumer *jetstream.ConsumerInfo
+}
+
+func (s silentStream) CachedInfo() *jetstream.StreamInfo {
+	return &jetstream.StreamInfo{Cluster: &jetstream.ClusterInfo{Replicas: []*jetstream.PeerInfo{s.follower}}}
+}
+
+func (s silentStream) CreateConsumer(ctx context.Context, _ jetstream.ConsumerConfig) (jetstream.Consumer, error) {
+	if s.consumer == nil {
+		<-ctx.Done()
+		return nil, ctx.Err()
+	}
+	s.consumer.Cluster = &jetstream.ClusterInfo{Leader: s.follower.Name}
+	return silentConsumer{info: s.consumer}, nil
+}
+
+type silentConsumer struct {
+	jetstream.Consumer
+	info *jetstream.ConsumerInfo
+}
+
+func (c silentConsumer) CachedInfo() *jetstream.ConsumerInfo { return c.info }
+
+func (c silentConsumer) Info(context.Context) (*jetstream.ConsumerInfo, error) { return c.info, nil }
+
+func (silentConsumer) FetchNoWait(int) (jetstream.MessageBatch, error) { return emptyBatch{}, nil }
+
+type emptyBatch struct{}
+
+func (emptyBatch) Error() error { return nil }
+
+func (emptyBatch) Messages() <-chan jetstream.Msg {
+	none := make(chan jetstream.Msg)
+	close(none)
+	return none
 }
 
 // ledBy has a server lead a reader's stream, and waits until all followers are current.

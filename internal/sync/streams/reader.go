@@ -16,7 +16,7 @@ type StreamInfo struct {
 	LastStored  int64  // see [Message.Stored]
 }
 
-// Cursor returns the next message of one replica of a stream, or nil if the replica has no more or does not answer.
+// Cursor returns the next message of one replica of a stream, or nil if the replica has no more.
 type Cursor func() (*Message, error)
 
 // ReaderHost does the work of a [StreamReader]. Its methods return when they have their answer.
@@ -26,7 +26,8 @@ type ReaderHost interface {
 	Info() (StreamInfo, error)
 	// FromLeader returns a message, or nil if the leader does not have it.
 	FromLeader(seq uint64) (*Message, error)
-	// Followers opens a cursor at each follower that is online, from a message on. done closes them.
+	// Followers opens a cursor at each follower that is online, from a message on. done closes them, also after an
+	// error. A follower that keeps up with the leader but does not answer gives an error, here or in its cursor.
 	Followers(from uint64) (cursors []Cursor, done func(), err error)
 	// Put passes the next message on. recovered says that the consumer had left it out.
 	Put(stream StreamID, m *Message, recovered bool) error
