@@ -103,17 +103,25 @@ func TestIdentifyRefusesClosedSockets(t *testing.T) {
 		},
 		"root connects from the port": func(l net.Listener, client *net.TCPConn) {
 			reset(t, client)
-			connect(t, l, 0, net.Dialer{LocalAddr: client.LocalAddr()})
+			connect(t, l, 0, dialFrom(client.LocalAddr()))
 		},
 	} {
 		l := listen(t, "127.0.0.1:0")
 		from := net.TCPAddrFromAddrPort(netip.MustParseAddrPort(porttest.Address(t)))
-		client, server := connect(t, l, stranger, net.Dialer{LocalAddr: from})
+		client, server := connect(t, l, stranger, dialFrom(from))
 		end(l, client)
 		if c := NewRule(nil, false).Identify(server); !errors.Is(c.unknown, errClosed) || c.Check() == nil {
 			t.Errorf("%s: the caller is %s (%v), want it unknown and refused", name, c.id, c.unknown)
 		}
 	}
+}
+
+// dialFrom binds a port as a listener does, so also while connections of an earlier test are in TIME_WAIT there.
+func dialFrom(address net.Addr) net.Dialer {
+	return net.Dialer{LocalAddr: address, Control: func(_, _ string, c syscall.RawConn) (err error) {
+		failed := c.Control(func(fd uintptr) { err = unix.SetsockoptInt(int(fd), unix.SOL_SOCKET, unix.SO_REUSEADDR, 1) })
+		return errors.Join(failed, err)
+	}}
 }
 
 func reset(t *testing.T, conn *net.TCPConn) {
