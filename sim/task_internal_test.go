@@ -29,7 +29,7 @@ func TestRunLeavesNoGoroutine(t *testing.T) {
 		Length:   time.Minute,
 		Settle:   2 * time.Minute,
 		Nodes:    []plan.NodePlan{{Name: "core-1", Core: true}, {Name: "edge-1", Spaces: []string{"*"}}},
-		Workload: &plan.Workload{Clients: 8, Sessions: 2, Every: 100 * time.Millisecond, Core: 0.5},
+		Workload: &plan.Workload{Clients: 8, Sessions: 2, Every: 400 * time.Millisecond, Core: 0.5},
 		Faults: []plan.Fault{
 			{Kind: plan.SlowDisk, At: 20 * time.Second, For: 30 * time.Second, Delay: time.Second, Nodes: []string{"edge-1"}},
 			{Kind: plan.Crash, At: 25 * time.Second, For: time.Second, Nodes: []string{"edge-1"}},

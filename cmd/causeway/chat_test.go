@@ -98,9 +98,9 @@ func (c chatter) writes(text string) {
 
 func (c chatter) picture(name string) {
 	c.t.Helper()
-	browsertest.Keep(c.t, "-"+name, c.Picture())
+	c.KeepPicture("-"+name)
 	c.Dark(true)
-	browsertest.Keep(c.t, "-"+name+"-dark", c.Picture())
+	c.KeepPicture("-"+name+"-dark")
 	c.Dark(false)
 }
 

@@ -93,6 +93,6 @@ func TestChatWithToken(t *testing.T) {
 			tab.sees("Your link does not allow that")
 			tab.Until(fmt.Sprintf("document.querySelector('textarea').value === %q", c.writes))
 		}
-		browsertest.Keep(t, "-"+c.name, tab.Picture())
+		tab.KeepPicture("-"+c.name)
 	}
 }

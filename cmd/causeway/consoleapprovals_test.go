@@ -250,7 +250,7 @@ func (a approver) learnsOfColleague() {
 		a.hasDecisions(c.id, c.verdict+" bob ")
 		if c.verdict == "refuse" {
 			a.sees("“Approve refund” in other was refused: ")
-			browsertest.Keep(a.t, "-second", a.Picture())
+			a.KeepPicture("-second")
 			a.Eval(`document.querySelector(".outbox button").click()`)
 		}
 		a.Eval(`document.querySelector(".approval button").click()`)
@@ -327,7 +327,7 @@ func (a approver) pinsMessage() {
 	a.presses("Show pinned messages")
 	a.sees("user: I am allergic to nuts.")
 	a.Eval(`scrollTo(0, 0), 0`)
-	browsertest.Keep(a.t, "-earlier", a.Picture())
+	a.KeepPicture("-earlier")
 	a.presses("Unpin")
 	a.sees("No message is pinned.")
 	isPinned(false)

@@ -153,7 +153,7 @@ func TestConsoleUnanswered(t *testing.T) {
 	}
 	fail()
 	ann.judged("the chat")
-	browsertest.Keep(t, "-chat", ann.Picture())
+	ann.KeepPicture("-chat")
 
 	o := openConsole(t, url(101)+"/console/#session/default/hello")
 	presses := func(text string) {

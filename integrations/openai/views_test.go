@@ -53,7 +53,7 @@ func inConsole(t *testing.T, node, id string) {
 	page.Until(`document.querySelector(".inbox").textContent.includes("10 messages")`) // without the five closing messages
 	page.Eval(`document.querySelector(".inbox a").click()`)
 	page.Until(`document.querySelector(".talk")?.textContent.includes("Both.")`)
-	browsertest.Keep(t, "", page.Picture())
+	page.KeepPicture("")
 	for expression, want := range map[string]string{
 		`document.querySelectorAll(".says").length`:                       "9", // four questions, four answers and a call
 		`document.querySelectorAll(".fork").length`:                       "1",

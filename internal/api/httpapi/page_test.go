@@ -17,17 +17,17 @@ func TestPage(t *testing.T) {
 	page := browsertest.Open(t, s.URL+"/docs", 390, 844)
 	page.Until("document.querySelectorAll('details').length > 100")
 	page.RefusesMarkup()
-	browsertest.Keep(t, "-phone", page.Picture())
+	page.KeepPicture("-phone")
 	page.Eval("document.querySelectorAll('details').forEach((d) => { d.open = true })")
 	if wide := page.Eval("String(document.documentElement.scrollWidth)"); wide != "390" {
 		t.Errorf("with everything open the page is %s pixels wide, want 390", wide)
 	}
-	browsertest.Keep(t, "-phone-open", page.Picture())
+	page.KeepPicture("-phone-open")
 	page.Eval("document.querySelectorAll('details').forEach((d) => { d.open = false })")
 	page.Eval("document.getElementById('q').focus()")
 	page.Type("tool claim")
 	page.Until("document.getElementById('list-sessions').hidden && !document.getElementById('claim-tool').hidden")
-	browsertest.Keep(t, "-phone-search", page.Picture())
+	page.KeepPicture("-phone-search")
 	page.Eval("location.hash = '#NewMessage'")
 	page.Until("document.getElementById('NewMessage').open")
 }

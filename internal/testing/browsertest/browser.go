@@ -17,6 +17,9 @@ import (
 // stepTimeout is how long a browser may take to start, or for one action.
 const stepTimeout = 3 * time.Minute
 
+// picturesVariable names the directory in which pictures of pages are kept.
+const picturesVariable = "CAUSEWAY_PICTURES"
+
 // commonFlags are those of every browser of a test.
 var commonFlags = []string{"--headless", "--no-sandbox", "--disable-gpu", "--disable-quic",
 	"--no-first-run", "--disable-sync", "--disable-background-networking", "--disable-component-update",
@@ -68,7 +71,7 @@ func newProfile(t testing.TB) string {
 // directory for it.
 func Keep(t testing.TB, name string, picture []byte) {
 	t.Helper()
-	dir := os.Getenv("CAUSEWAY_PICTURES")
+	dir := os.Getenv(picturesVariable)
 	if dir == "" {
 		return
 	}

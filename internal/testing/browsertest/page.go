@@ -3,6 +3,7 @@ package browsertest
 import (
 	"context"
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -162,10 +163,12 @@ func (p *Page) Dark(dark bool) {
 		emulation.SetEmulatedMediaParams{Features: []*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: scheme}}}))
 }
 
-// Picture gives what is seen, as PNG.
-func (p *Page) Picture() []byte {
+// KeepPicture passes a picture of the page to [Keep]. A picture takes long, so none is taken unless it will be kept.
+func (p *Page) KeepPicture(name string) {
 	p.t.Helper()
-	return run(p, "take a picture", chromedp.CaptureScreenshot())
+	if os.Getenv(picturesVariable) != "" {
+		Keep(p.t, name, run(p, "take a picture", chromedp.CaptureScreenshot()))
+	}
 }
 
 // In returns the same page for a subtest, which its calls then fail.
