@@ -83,7 +83,8 @@ type copying struct {
 	ranked map[uint64]clocksync.Stamp // see [copying.ranks]
 	intact map[string]bool            // by idempotency key; see [copying.isKeyIntact]
 
-	positions *conflict.Positions // see [copying.listed]
+	positions *conflict.Positions    // see [copying.listed]
+	shown     func(slot uint64) bool // see [modelview.ShownSlots]; nil until it is needed
 }
 
 type saying struct {

@@ -7,6 +7,7 @@ import (
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/conflict"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/modelview"
 	"github.com/causeway-sync/causeway/internal/session/views"
 )
 
@@ -78,13 +79,43 @@ func (c *copying) concurrencyOf(slot uint64) (concurrency, error) {
 	replacing := map[string]bool{} // the roles of later replies that replace another one
 	for i, r := range slices.Backward(replies) {
 		replaces := slices.ContainsFunc(replies[:i], func(old views.Reply) bool { return r.Replaces(&old) })
+		stays := replacing[r.Role]
+		if slices.ContainsFunc(replies[i+1:], func(by views.Reply) bool { return by.Replaces(&r) }) {
+			if stays, err = c.staysForRedactedCall(slots[i]); err != nil {
+				return concurrency{}, err
+			}
+		}
 		c.forks[slots[i]] = concurrency{
 			beside: !replaces && slices.ContainsFunc(replies[:i], func(old views.Reply) bool { return old.Role == r.Role }),
-			stays:  replacing[r.Role] && !slices.ContainsFunc(replies[i+1:], func(by views.Reply) bool { return by.Replaces(&r) }),
+			stays:  stays,
 		}
 		replacing[r.Role] = replacing[r.Role] || replaces
 	}
 	return c.forks[slot], nil
+}
+
+// staysForRedactedCall reports whether a model is shown the branch that begins at a slot, and its first or last message is a
+// redacted tool call. No reply replaces a branch with unfinished calls, but the copy of a redacted message has no calls.
+func (c *copying) staysForRedactedCall(slot uint64) (bool, error) {
+	redacted := false
+	for _, end := range [...]uint64{slot, c.Head.Line.RunOf(slot).To} {
+		msg, _, err := c.PutAt(end)
+		if err != nil {
+			return false, err
+		}
+		redacted = redacted || msg.ID == "" && len(msg.Calls)+len(msg.Results) > 0
+	}
+	if !redacted {
+		return false, nil
+	}
+	if c.shown == nil {
+		shown, err := modelview.ShownSlots(c.Reader, c.Space, c.Session, c.Head)
+		if err != nil {
+			return false, err
+		}
+		c.shown = shown
+	}
+	return c.shown(slot), nil
 }
 
 // listed finds slots in the listing of the loaded timeline.

@@ -1,6 +1,7 @@
 package transfer_test
 
 import (
+	"cmp"
 	"fmt"
 	"runtime"
 	"slices"
@@ -162,6 +163,65 @@ func TestCopyNamesTheSameLastEditAtEachNode(t *testing.T) {
 		if got := lastEdit(a); got == before || got != lastEdit(b) || !strings.HasPrefix(got, name+"~") {
 			t.Errorf("after a later edit at %s, the copies name %s and %s, and named %s before", name, got, lastEdit(b), before)
 		}
+	}
+}
+
+// A new answer does not replace one whose calls are unfinished. That holds after an import too, although the copy of a
+// redacted message has no calls.
+func TestImportShowsTheBranchOfARedactedCall(t *testing.T) {
+	t.Parallel()
+	call, result := enginetest.Call(`[{"id":"c","name":"f","arguments":{}}]`), enginetest.ResultOf("c", "", "42")
+	answer := session.Draft{Role: session.RoleAssistant, Content: []byte(`"answer"`)}
+	for name, test := range map[string]struct {
+		branch   []session.Draft
+		redacted int
+		stays    bool
+	}{
+		"open call":           {[]session.Draft{call}, 0, true},
+		"call with a result":  {[]session.Draft{call, result}, 0, true},
+		"open call after one": {[]session.Draft{call, result, call}, 2, true},
+		"finished turn":       {[]session.Draft{call, result, answer}, 0, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			r, imported := enginetest.NewReplica(t, "a"), enginetest.NewReplica(t, "b")
+			question, again := enginetest.Say("question"), answer
+			question.ID, again.ID, again.Parent = "question", "again", new("question")
+			drafts := slices.Concat([]session.Draft{question}, test.branch, []session.Draft{again})
+			r.Do("s", session.OpenSession{})
+			for i, draft := range drafts {
+				draft.ID = cmp.Or(draft.ID, fmt.Sprint("m", i-1))
+				r.Do("s", session.Append{Messages: []session.Draft{draft}})
+			}
+			r.Do("s", session.RedactMessage{ID: fmt.Sprint("m", test.redacted)})
+
+			copied, err := transfer.CopyOf(r.Tx, enginetest.Space, "s", "", 0)
+			if err != nil {
+				t.Fatal(err)
+			}
+			do := session.Import{Changes: copied.Changes}
+			for _, msg := range copied.Messages {
+				if msg.Message.Redacted {
+					msg.Message.Content = []byte(`""`)
+				}
+				do.Messages = append(do.Messages, session.ImportedMessage{Draft: transfer.DraftOf(&msg.Message), Record: msg.Record})
+			}
+			imported.Do("s", session.OpenSession{})
+			imported.Do("s", do)
+			shown := func(r *enginetest.Replica) (all []string) {
+				for _, msg := range r.Messages("s", session.Query{Model: true}) {
+					all = append(all, msg.Role+" "+string(msg.Content))
+				}
+				return all
+			}
+			want := shown(r)
+			if slices.Contains(want, `assistant "[redacted]"`) != test.stays {
+				t.Fatalf("the original shows %q", want)
+			}
+			if got := shown(imported); !slices.Equal(got, want) {
+				t.Errorf("the import shows %q, want %q", got, want)
+			}
+		})
 	}
 }
 
