@@ -89,8 +89,8 @@ type MessageRecord struct {
 	Request  string  `json:"request,omitempty" doc:"digest of the request that came with the key, in hex; zeros if any of its content was removed"`
 	Epoch    *uint64 `json:"epoch,omitempty" doc:"of the session's owner, as the author knew of it; absent: the first, or where the person is"`
 	Call     string  `json:"call,omitempty" doc:"of a tool's message: the call that it answers, as MESSAGE:N; - for none"`
-	Beside   bool    `json:"beside,omitempty" doc:"its author had seen no other reply to its parent, so it replaces none"`
-	Stays    bool    `json:"stays,omitempty" doc:"later replies to its parent do not replace it: their authors had not seen it, or its branch has a redacted call that is unfinished"`
+	Beside   bool    `json:"beside,omitempty" doc:"it replaces no other reply to its parent, as when its author had seen none"`
+	Stays    bool    `json:"stays,omitempty" doc:"later replies to its parent do not replace it, as when their authors had not seen it"`
 }
 
 // CopiedChange is the remaining effect of an op other than a message. It has one of the members after Said, or several if one op can

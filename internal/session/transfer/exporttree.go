@@ -70,33 +70,43 @@ func (c *copying) concurrencyOf(slot uint64) (concurrency, error) {
 		return concurrency{}, err
 	}
 	slices.SortFunc(slots, c.listed().Compare) // as the import writes them
-	replies := make([]views.Reply, len(slots))
+	replies := make([]copiedReply, len(slots))
 	for i := range slots {
-		if replies[i], _, err = c.ReplyAt(slots[i]); err != nil {
+		if replies[i].Reply, _, err = c.ReplyAt(slots[i]); err != nil {
+			return concurrency{}, err
+		}
+		if replies[i].protected, err = c.isShownWithRedactedCall(slots[i]); err != nil {
 			return concurrency{}, err
 		}
 	}
 	replacing := map[string]bool{} // the roles of later replies that replace another one
 	for i, r := range slices.Backward(replies) {
-		replaces := slices.ContainsFunc(replies[:i], func(old views.Reply) bool { return r.Replaces(&old) })
-		stays := replacing[r.Role]
-		if slices.ContainsFunc(replies[i+1:], func(by views.Reply) bool { return by.Replaces(&r) }) {
-			if stays, err = c.staysForRedactedCall(slots[i]); err != nil {
-				return concurrency{}, err
-			}
-		}
+		replaces := slices.ContainsFunc(replies[:i], r.replaces)
 		c.forks[slots[i]] = concurrency{
-			beside: !replaces && slices.ContainsFunc(replies[:i], func(old views.Reply) bool { return old.Role == r.Role }),
-			stays:  stays,
+			beside: !replaces && slices.ContainsFunc(replies[:i], func(old copiedReply) bool { return old.Role == r.Role }),
+			stays:  replacing[r.Role] && !slices.ContainsFunc(replies[i+1:], func(by copiedReply) bool { return by.replaces(r) }),
 		}
 		replacing[r.Role] = replacing[r.Role] || replaces
 	}
 	return c.forks[slot], nil
 }
 
-// staysForRedactedCall reports whether a model is shown the branch that begins at a slot, and its first or last message is a
-// redacted tool call. No reply replaces a branch with unfinished calls, but the copy of a redacted message has no calls.
-func (c *copying) staysForRedactedCall(slot uint64) (bool, error) {
+// copiedReply is one of several replies to a message.
+type copiedReply struct {
+	views.Reply
+	// protected is set if a redacted call keeps the reply from being replaced. No reply replaces a branch with unfinished
+	// calls, but the copy of a redacted message has no calls.
+	protected bool
+}
+
+func (r copiedReply) replaces(old copiedReply) bool { return !old.protected && r.Replaces(&old.Reply) }
+
+// isShownWithRedactedCall reports whether a model is shown the branch that begins at a slot, and the first or the last
+// message of that branch is a redacted tool call.
+func (c *copying) isShownWithRedactedCall(slot uint64) (bool, error) {
+	if !c.Head.HasEdits {
+		return false, nil
+	}
 	redacted := false
 	for _, end := range [...]uint64{slot, c.Head.Line.RunOf(slot).To} {
 		msg, _, err := c.PutAt(end)
