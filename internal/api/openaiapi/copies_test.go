@@ -513,3 +513,32 @@ func TestRewordedAnswerIsNoGreeting(t *testing.T) {
 	s.say(office, []object{says("assistant", "Assistant: Answer <a1>")}, "<q2>")
 	s.have("o1 q1 a1 q2 a2")
 }
+
+// The program's own answer may be the redacted one in other words, so it goes. That guess must not move the shop's later turns.
+func TestGuessedCopyMovesNoTurn(t *testing.T) {
+	t.Parallel()
+	s := newSites(t)
+	chat := s.say(office, nil, "<q1>")
+	s.sync()
+	s.say(shop, s.say(shop, chat, "<q2>"), "<q3>")
+	s.redact(shop, "<a2>")
+	chat = s.say(office, chat, "<q4>")
+	s.say(office, append(chat, ownTurn("<o1>", "<o2>")...), "<q5>")
+	s.have("q1 a1 q2 q3 a3 q4 a4 o1 q5 a5")
+}
+
+// The shop stores a turn when the model has finished, although the client has left and has had its next turn at the office.
+func TestLeftTurnStandsWhereItBegan(t *testing.T) {
+	t.Parallel()
+	s := newSites(t)
+	chat := s.moved()
+	s.redact(office, "<q1>") // so the office stores no copy of what it has not seen
+	s.tick()
+	chat = append(chat, says("user", slowly+"<q3>"))
+	s.leave(shop, chat)
+	chat = s.ask(office, append(chat, says("user", "<q4>"))...)
+	s.model.goOn <- struct{}{}
+	s.await(shop, "<a3>")
+	s.say(shop, chat, "<q5>")
+	s.have("a1 q2 a2 q3 a3 q4 a4 q5 a5")
+}

@@ -89,7 +89,8 @@ func (w *window) missedBy(row []*message) (missed []*message) {
 // without its original.
 func (a *alignment) dropCopies() {
 	for i, m := range a.row {
-		if a.has(i) && i > 0 && !a.has(i-1) {
+		guessed := a.byPlaceAlone(i) && !a.follows(i+1) // no neighbour confirms the pair, so it says nothing about the order
+		if a.has(i) && i > 0 && !a.has(i-1) && !guessed {
 			a.missed[a.at[i]].behind = a.row[i-1]
 		}
 		if !a.has(i) || a.like[i] == paired || m.drop {

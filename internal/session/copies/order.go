@@ -209,7 +209,7 @@ func (w *window) inOrderOfTurns() (list []*message) {
 				next = i
 				break
 			}
-			earlier := next < 0 || session.RankOf(&q[0].Op).Compare(session.RankOf(&queues[next][0].Op)) < 0
+			earlier := next < 0 || q[0].spokenRank().Compare(queues[next][0].spokenRank()) < 0
 			if isReady && !nextReady || isReady == nextReady && earlier { // none is ready if two programs disagree on the order
 				next, nextReady = i, isReady
 			}
@@ -227,4 +227,14 @@ func (w *window) inOrderOfTurns() (list []*message) {
 		}
 		listed[m] = true
 	}
+}
+
+// spokenRank is the rank of a put at the time when its message was said. A turn whose client had left is stored when the model
+// has finished, which can be after the client's next turn at another site. What an edit keeps of a dropped turn keeps its stamp.
+func (op *write) spokenRank() conflict.Rank {
+	rank := session.RankOf(&op.Op)
+	if t := op.message.turn; t != nil && t.Doubt.Left != 0 && !t.stopped {
+		rank.Stamp.Wall = min(rank.Stamp.Wall, t.began())
+	}
+	return rank
 }
