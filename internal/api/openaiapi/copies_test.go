@@ -542,3 +542,15 @@ func TestLeftTurnStandsWhereItBegan(t *testing.T) {
 	s.say(shop, chat, "<q5>")
 	s.have("a1 q2 a2 q3 a3 q4 a4 q5 a5")
 }
+
+// The other half of the turn shows whose copy a redacted message is, also if the program has wrapped that half.
+func TestRedactedHalfOfRewordedCopy(t *testing.T) {
+	t.Parallel()
+	for redacted, want := range map[string]string{"<q1>": "a1 q2 a2", "<a1>": "q1 q2 a2"} {
+		s := newSites(t)
+		s.say(office, nil, "Question <q1>")
+		s.say(shop, ownTurn("In short: Question <q1>", "In short: Answer <a1>"), "<q2>")
+		s.redact(shop, redacted)
+		s.have(want)
+	}
+}

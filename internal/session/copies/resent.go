@@ -131,13 +131,18 @@ func (a *alignment) unpairUncertain() {
 			continue
 		}
 		if v.role == modelapi.User {
-			if a.like[i] != paired && !a.has(i+1) && (a.like[i] == similar || a.answeredDifferently(i)) {
+			answerIsGone := answerAt(a.row, i+1) && a.row[i+1].isEmptied()
+			if a.like[i] != paired && !a.has(i+1) && !answerIsGone && (a.like[i] == similar || a.answeredDifferently(i)) {
 				a.unpair(i)
 			}
 			continue
 		}
 		// A program may give the same answer of its own to many questions.
-		if i == 0 || a.has(i-1) || a.like[i] == paired || a.like[i] == equal && !a.missed[a.at[i]].hearsay {
+		if i == 0 || a.has(i-1) || a.like[i] == paired {
+			return
+		}
+		questionIsGone := a.row[i-1].role == modelapi.User && a.row[i-1].isEmptied()
+		if (a.like[i] == equal || questionIsGone) && !a.missed[a.at[i]].hearsay {
 			return
 		}
 		a.unpair(i)
@@ -164,7 +169,7 @@ func (a *alignment) pairReworded() {
 	free, firstFree := 0, 0 // where the unpaired messages before i begin, in the row and among the missed ones
 	for i := range a.row {
 		if !a.has(i) {
-			asked := a.has(i-1) && a.like[i-1] >= equal && a.row[i-1].role == modelapi.User
+			asked := a.has(i-1) && a.like[i-1] >= similar && a.row[i-1].role == modelapi.User
 			if !asked || a.row[i].words != "" || !answerAt(a.row, i) || !answerAt(a.missed, firstFree) || slices.Contains(a.at, firstFree) {
 				continue
 			}

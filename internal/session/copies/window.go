@@ -76,6 +76,9 @@ func (m *message) put() session.Put {
 // intact reports whether the session shows the message with a text.
 func (m *message) intact() bool { return m.live && m.Fate == session.Intact && len(m.removers) == 0 }
 
+// isEmptied reports whether a client has redacted or removed the message, and its text is gone.
+func (m *message) isEmptied() bool { return m.words == "" && len(m.removers) > 0 }
+
 // seenBy reports whether a version has the message.
 func (m *message) seenBy(v vclock.Vector) bool {
 	return slices.ContainsFunc(m.puts, func(put *write) bool { return v.Covers(put.Dot) })
