@@ -98,9 +98,9 @@ func (c chatter) writes(text string) {
 
 func (c chatter) picture(name string) {
 	c.t.Helper()
-	c.KeepPicture("-"+name)
+	c.KeepPicture("-" + name)
 	c.Dark(true)
-	c.KeepPicture("-"+name+"-dark")
+	c.KeepPicture("-" + name + "-dark")
 	c.Dark(false)
 }
 

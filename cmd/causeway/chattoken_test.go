@@ -93,6 +93,6 @@ func TestChatWithToken(t *testing.T) {
 			tab.sees("Your link does not allow that")
 			tab.Until(fmt.Sprintf("document.querySelector('textarea').value === %q", c.writes))
 		}
-		tab.KeepPicture("-"+c.name)
+		tab.KeepPicture("-" + c.name)
 	}
 }

@@ -53,7 +53,7 @@ func (o operator) looksRight(name string) {
 	}{{"", 1280, 800, false}, {"-dark", 1280, 800, true}, {"-phone", 390, 800, false}} {
 		o.Size(form.width, form.height)
 		o.Dark(form.dark)
-		o.KeepPicture("-"+name+form.name)
+		o.KeepPicture("-" + name + form.name)
 		if wide := o.Eval(`document.documentElement.scrollWidth - innerWidth`); wide != "0" {
 			o.t.Errorf("%s%s is %s pixels wider than the screen", name, form.name, wide)
 		}

@@ -79,7 +79,7 @@ func TestHostileJSONStaysText(t *testing.T) {
 			t.Errorf("%s has foreign elements:\n%s", name, found)
 		}
 		page.RefusesMarkup()
-		page.KeepPicture("-"+name)
+		page.KeepPicture("-" + name)
 	}
 	page := openConsole(t, node+"/console/#sessions").chatter
 	page.sees("a <aside id=foreign")

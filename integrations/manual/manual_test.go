@@ -40,7 +40,7 @@ func TestSearchWorksOffline(t *testing.T) {
 		if remote := page.Eval(remoteResources); remote != "" {
 			t.Errorf("%s needs a network for %s", name, remote)
 		}
-		page.KeepPicture("manual-"+name)
+		page.KeepPicture("manual-" + name)
 	}
 	check("contents")
 
