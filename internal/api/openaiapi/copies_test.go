@@ -554,3 +554,15 @@ func TestRedactedHalfOfRewordedCopy(t *testing.T) {
 		s.have(want)
 	}
 }
+
+// The program has sent the shop's turn to the office before, which did not store it. So its own later words are no copy of that turn.
+func TestOwnWordsAreNoCopyOfAnUnmatchedTurn(t *testing.T) {
+	t.Parallel()
+	s := newSites(t)
+	chat := s.moved()
+	s.say(office, nil, "<q3>") // a second tab, behind which the office stores no copies
+	chat = s.say(office, chat, "<q4>")
+	s.say(office, append(chat, ownTurn("<o1>", "<o2>")...), "<q5>")
+	s.redact(shop, "<q2>")
+	s.have("q1 a1 a2 q3 a3 q4 a4 o1 o2 q5 a5")
+}

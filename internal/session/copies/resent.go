@@ -45,7 +45,7 @@ func (w *window) pairResent(row []*message) {
 	var resentBefore conflict.Rank // the program has sent what is older with an earlier request, if at all
 	compared := row[0].comparedVersion()
 	for _, m := range w.messages {
-		if m.hearsay && m.seenBy(compared) {
+		if (m.hearsay || m.lacksEarlierTurns()) && m.seenBy(compared) {
 			resentBefore = m.rank()
 		}
 	}
