@@ -566,3 +566,20 @@ func TestOwnWordsAreNoCopyOfAnUnmatchedTurn(t *testing.T) {
 	s.redact(shop, "<q2>")
 	s.have("q1 a1 a2 q3 a3 q4 a4 o1 o2 q5 a5")
 }
+
+// Both sites get a result as hearsay, and the office also gets its call so. The office's slow clock makes its copies the earlier ones.
+func TestResentResultStaysWithTheModelsCall(t *testing.T) {
+	t.Parallel()
+	s := newSites(t)
+	chat := s.say(office, nil, "<q1>")
+	s.sync()
+	chat = s.say(shop, chat, lookUp+"<q2>")
+	id, _ := callIn(chat[len(chat)-1])
+	chat = append(chat, object{"role": "tool", "tool_call_id": id, "content": "<r2>"}, says("assistant", "<o1>"))
+	before := s.clock.Load()
+	s.clock.Add(60_000)
+	chat = s.say(shop, chat, "<q3>")
+	s.clock.Store(before)
+	s.say(office, chat, "<q4>")
+	s.have("q1 a1 q2 c2 r2 o1 q3 a3 q4 a4")
+}

@@ -86,7 +86,7 @@ func (w *window) missedBy(row []*message) (missed []*message) {
 }
 
 // dropCopies drops one message of each pair. The dropped one is the hearsay, unless the session needs the hearsay and can do
-// without its original.
+// without its original. Of two resent results, the one that answers the model's own call stays.
 func (a *alignment) dropCopies() {
 	for i, m := range a.row {
 		guessed := a.byPlaceAlone(i) && !a.follows(i+1) // no neighbour confirms the pair, so it says nothing about the order
@@ -101,6 +101,8 @@ func (a *alignment) dropCopies() {
 		switch {
 		case original.drop && len(original.removers) == 0: // the program has resent a part of a stopped turn
 			original.survivor = m.id
+		case original.hearsay && original.answersResentCall() && !m.answersResentCall(): // the copy of the call can then go too
+			original.drop, original.survivor = true, m.id
 		case !open:
 			m.drop, m.survivor = true, original.id
 		default:

@@ -14,7 +14,8 @@
 //	settled: Q1 A1 Q2 A2 Q3 A3
 //
 // The merge leaves a [session.Unsettled] note, and the sweep of a core node calls [Next] until nothing is left to do. Several
-// core nodes may do so at once: of two pieces of hearsay the earlier one is the original, so they never remove each other's.
+// core nodes may do so at once. They never remove each other's original, because two pieces of hearsay alone decide which of them
+// stays: the result of the model's own call, or else the earlier one.
 //
 // The package is pure. It reads only the part of the log in which nodes wrote concurrently.
 package copies

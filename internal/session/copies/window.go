@@ -79,6 +79,9 @@ func (m *message) intact() bool { return m.live && m.Fate == session.Intact && l
 // isEmptied reports whether a client has redacted or removed the message, and its text is gone.
 func (m *message) isEmptied() bool { return m.words == "" && len(m.removers) > 0 }
 
+// answersResentCall reports whether the message is the result of a call that is hearsay.
+func (m *message) answersResentCall() bool { return session.IsResent(m.put().CallOf) }
+
 // seenBy reports whether a version has the message.
 func (m *message) seenBy(v vclock.Vector) bool {
 	return slices.ContainsFunc(m.puts, func(put *write) bool { return v.Covers(put.Dot) })
