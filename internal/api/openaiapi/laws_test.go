@@ -361,13 +361,12 @@ func (w *world) sync() {
 	w.cut = false
 	defer w.noteSettled()
 	office, shop := &w.nodes[0].node.Service, &w.nodes[1].node.Service
-	due := session.Command{Space: "shop", Session: session.ErasureSession, Do: session.EraseDue{Arrived: true}}
 	err := office.Pull(shop, "shop")
 	if err == nil {
 		err = w.nodes[0].settle()
 	}
 	if err == nil {
-		_, err = office.Write(w.Context(), due, service.Local)
+		err = w.nodes[0].eraseDue()
 	}
 	if err == nil {
 		err = shop.Pull(office, "shop")
@@ -379,6 +378,25 @@ func (w *world) sync() {
 	maps.Copy(w.removed[1], w.removed[0])
 	maps.Copy(w.had[0], w.had[1])
 	maps.Copy(w.had[1], w.had[0])
+}
+
+// eraseDue does what the sweep of a core node does about erasures. One batch checks only so many of the earlier cases' sessions.
+func (f *fixture) eraseDue() error {
+	do := session.EraseDue{Arrived: true}
+	for range 1000 {
+		var notes []session.DueNote
+		err := f.node.Update(func(tx session.Tx) (err error) {
+			notes, err = session.NotesFor(do, tx, "shop", 1)
+			return err
+		})
+		if len(notes) == 0 || err != nil {
+			return err
+		}
+		if _, err := f.node.Write(f.t.Context(), session.Command{Space: "shop", Session: session.ErasureSession, Do: do}, service.Local); err != nil {
+			return err
+		}
+	}
+	return fmt.Errorf("%s is never done with erasing", f.node.Origin)
 }
 
 // noteSettled notes the program's own words that the sync has taken for a copy of something removed. Law 1 wins over law 3.
