@@ -8,6 +8,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/enginetest"
 	"github.com/causeway-sync/causeway/internal/session/modelview"
@@ -227,4 +228,28 @@ func (h *toolHistory) unlisted() {
 	if a, b := enginetest.Marshal(r.TB, now), enginetest.Marshal(r.TB, then); a != b || fmt.Sprint(err) != fmt.Sprint(errThen) {
 		h.T.Fatalf("%+v gives\n%s, %v\nand after the migration\n%s, %v", q, a, err, b, errThen)
 	}
+}
+
+// A put with an early stamp wins although its author had seen a reply to the message, as an import can bring about. A node
+// that meets this cycle in a chain lists later branches like a node that had them before.
+func TestCycleInAChainListsAlikeEverywhere(t *testing.T) {
+	t.Parallel()
+	a, b := enginetest.NewReplica(t, "a"), enginetest.NewReplica(t, "b")
+	a.Do("s", session.OpenSession{})
+	enginetest.SyncAll(a, b)
+	b.Do("s", session.Append{Messages: []session.Draft{enginetest.Say("concurrent")}})
+	first := enginetest.Say("first")
+	first.ID = "x"
+	a.Do("s", session.Append{Messages: []session.Draft{first, enginetest.Say("reply")}})
+	seen, err := session.Vector(a.Tx, enginetest.Space, "s")
+	if err != nil {
+		t.Fatal(err)
+	}
+	early := session.Op{Dot: a.Env().Next(), Space: enginetest.Space, Session: "s", Deps: seen,
+		Stamp: clocksync.Stamp{Wall: a.Wall - 1000}, Body: session.Put{ID: "x", Role: "user", Content: []byte(`"early"`)}}
+	if err := a.Env().Emit(early); err != nil {
+		t.Fatal(err)
+	}
+	enginetest.SyncAll(a, b)
+	enginetest.Expect(t, []*enginetest.Replica{a, b}, "s")
 }

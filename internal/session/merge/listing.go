@@ -324,7 +324,7 @@ func (a *applier) sortBehind(settled []conflict.Segment) error {
 	m.Line.Waits = without(m.Line.Waits, func(w conflict.Wait) bool { return inSettled.Index(w.Slot) < 0 })
 	m.Listing.Cyclic = false
 	forks := slices.ContainsFunc(tree, func(s conflict.Segment) bool { return s.Depth > 0 })
-	if m.Order() == session.Turns && (forks || m.Listing.HasSaw && m.PutAgain) { // a chain has one order, but may have a cycle
+	if m.Order() == session.Turns && (forks || m.PutAgain) { // a chain has one order, but may have a cycle
 		if err := a.addWaits(tree, settled); err != nil {
 			return err
 		}
