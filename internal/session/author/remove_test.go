@@ -332,3 +332,29 @@ func TestClaimsAcrossClearings(t *testing.T) {
 		t.Errorf("the first call is claimed after %q, the second after %q and %q", first, after(a), after(b))
 	}
 }
+
+// Two sites have put one id, and each takes a try of one edit. A clearing takes one put with its edit. The other edit holds.
+func TestRetriedEditOutlastsTheRemovalOfItsFirstTry(t *testing.T) {
+	t.Parallel()
+	a, b, c := enginetest.Indexed(t)
+	a.Do("s", session.OpenSession{})
+	enginetest.SyncAll(a, b, c)
+	b.Wall += 100
+	draft := enginetest.Say("first")
+	draft.ID = "m"
+	edit := session.Command{Session: "s", Key: "k", Request: session.Digest{1}, Do: session.EditMessage{ID: "m", Content: []byte(`"edited"`)}}
+	for _, r := range []*enginetest.Replica{a, b} {
+		r.Do("s", session.Append{Messages: []session.Draft{draft}})
+		if _, err := r.Try(edit); err != nil {
+			t.Fatal(err)
+		}
+	}
+	c.PullAll(a)
+	c.PullAll(b) // so c has both tries before the clearing
+	a.Do("s", session.ClearSession{})
+	enginetest.SyncAll(a, b, c)
+	if got := a.Messages("s", session.Query{}); len(got) != 1 || string(got[0].Content) != `"edited"` {
+		t.Errorf("the session has %s, want the edited message", enginetest.Marshal(t, got))
+	}
+	checkRemovals(t, a, b, c)
+}

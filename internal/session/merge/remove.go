@@ -229,7 +229,7 @@ func (a *applier) replay(from uint64, part func(*session.Op) session.Body) error
 		if again.Body == nil || op.Fate != session.Intact {
 			continue
 		}
-		repeats, err := session.RepeatsOf(a.Tx, &op)
+		repeats, err := a.repeatsOf(&op)
 		if err = errors.Join(err, a.applyAgain(&again, slot)); err != nil {
 			return err
 		}

@@ -106,6 +106,9 @@ func (a *applier) merge(known []session.KeyedCommand) error {
 		return a.applyBody()
 	}
 	repeats, err := session.RepeatsAmong(a.Tx, a.Op, known)
+	if err == nil {
+		repeats, err = a.withoutRemovedEdits(repeats)
+	}
 	if err != nil {
 		return err
 	}
@@ -122,6 +125,33 @@ func (a *applier) merge(known []session.KeyedCommand) error {
 		}
 	}
 	return a.applyBody()
+}
+
+// repeatsOf returns the applied ops that are merged with an op as one write.
+func (a *applier) repeatsOf(op *session.Op) ([]session.Op, error) {
+	repeats, err := session.RepeatsOf(a.Tx, op)
+	if err != nil {
+		return nil, err
+	}
+	return a.withoutRemovedEdits(repeats)
+}
+
+// withoutRemovedEdits leaves out the tries of an edit that went with their message. An edit belongs to the puts that its author
+// had seen, so another try holds if one of its puts stays.
+func (a *applier) withoutRemovedEdits(tries []session.Op) (left []session.Op, _ error) {
+	for _, op := range tries {
+		if _, edits := op.Body.(session.Edit); edits && a.Head.HasRemovals() {
+			fate, err := a.source().FateOf(&op)
+			if err != nil {
+				return nil, err
+			}
+			if fate == session.Removed {
+				continue
+			}
+		}
+		left = append(left, op)
+	}
+	return left, nil
 }
 
 // writeOf makes a write of an op and its repeats.
@@ -168,7 +198,7 @@ func (r *repeatMerge) writeWith(op *session.Op) (session.RetriedWrite, error) {
 	if r.repeated.Has(op.Dot) { // its last op is not stored yet
 		return r.repeated, nil
 	}
-	repeats, err := session.RepeatsOf(r.Tx, op)
+	repeats, err := r.repeatsOf(op)
 	return writeOf(op, repeats), err
 }
 
