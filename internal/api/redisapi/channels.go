@@ -44,10 +44,10 @@ func (c *conn) subscribe(r *request, glob bool) any {
 		}
 	}
 	for _, name := range r.args {
+		c.server.Audit.Read(c.auditLine(r.name, space, channelOf(name))) // first, because the hub sends to the client at once
 		if err := c.server.hub.enter(c, topic{space, subject{string(name), glob}}); err != nil {
 			return failureOf(err)
 		}
-		c.server.Audit.Read(c.auditLine(r.name, space, channelOf(name)))
 	}
 	return several{}
 }
