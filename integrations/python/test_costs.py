@@ -57,7 +57,9 @@ def test_list_downloads_only_the_last_changes(name: str, options: dict[str, Any]
 
     def list_after(runs: int) -> list[int]:
         for n in range(runs):
-            counter.compile(checkpointer=new_saver()).invoke({"n": n}, thread(name), durability="sync")
+            # With several threads, the order of a run's writes and checkpoints varies, and so do the costs.
+            config = {**thread(name), "max_concurrency": 1}
+            counter.compile(checkpointer=new_saver()).invoke({"n": n}, config, durability="sync")
         return downloads(lambda: list(new_saver().list(thread(name), limit=2, **options)))
 
     few, many = list_after(10), list_after(50)
