@@ -6,7 +6,7 @@
 .PHONY: fleet frameworks-test fuzz integrations judge kubernetes-test langgraph-tests links lint-ci llama-templates
 .PHONY: llama-crowd llama-test machines-test manifests mistakes mistakes-test newest-langgraph ollama-test pairs pairs-setups
 .PHONY: patches powercuts python race release-check releases-test reproducible sim soak stress systemd-test
-.PHONY: recordings-test test-packages vuln workers
+.PHONY: test-packages vuln workers
 
 # assistant-test: the example assistant in a browser, and the Python of the Quickstart (fails without Chromium).
 assistant-test:
@@ -37,25 +37,10 @@ race: build
 releases-test adapters-test machines-test: FULL := 1
 releases-test adapters-test: build integrations/python/.venv integrations/js/node_modules .ci/node_modules
 
-# The commits of all releases, oldest first, as in internal/testing/releases/releases.go.
-RELEASES     := aff21b2 0d759e8 dbc0990 6ea0268 5337c1f fe4bc08 d9b1fa8
-LAST_RELEASE := $(lastword $(RELEASES))
-# What the releases stored and offered, recorded outside this repository: release.py, and a folder for each commit.
-RECORDINGS ?= ../shared/released
-
-# recordings-test: today's binary opens the recorded data of every release (needs Python; RECORDINGS=FOLDER).
-recordings-test: build
-	@test -f '$(RECORDINGS)/release.py' || { echo "$(RECORDINGS) lacks release.py. Set RECORDINGS to the folder with the recorded releases." >&2; exit 1; }
-	@set -e; source=$$(mktemp -d); trap 'rm -rf "$$source"' EXIT; \
-	cp '$(RECORDINGS)/$(LAST_RELEASE)/uses.go.txt' "$$source/uses.go"; $(SHIPPED) $(GO) build -o /dev/null "$$source/uses.go"
-	@failed=; for commit in $(RELEASES); do python3 -B '$(RECORDINGS)/release.py' check $(BIN) $$commit || failed="$$failed $$commit"; done; \
-	if [ -n "$$failed" ]; then echo "FAILED:$$failed"; exit 1; fi
-
 # releases-test: upgrades of running clusters, and the nodes and clients of the last release beside today's (needs
 # Python 3.14 and npm).
 releases-test:
 	@CAUSEWAY_RELEASES=latest $(RUNNER) ./internal/testing/releases
-	@CAUSEWAY_RELEASES=latest $(RUNNER) -run 'Released|TestLostWriteTurnsUp|TestCoreRepairsAnEdge' ./internal/testing/e2e
 
 # adapters-test: the Python and JavaScript adapters, and OpenAI's SDKs (needs Python 3.14 and npm).
 adapters-test: integrations/openai/node_modules

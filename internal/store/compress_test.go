@@ -55,15 +55,20 @@ func TestStoreNamesItsFormat(t *testing.T) {
 		name := "needs-causeway-" + release
 		return fmt.Sprintf("%s/%08x\n", name, crc32.Checksum([]byte(name), crc32.MakeTable(crc32.Castagnoli)))
 	}
-	for range 2 { // a new store, and one of an earlier release
-		noError(t, open())
-		if text, err := os.ReadFile(path); string(text) != line("0.8.0")+"none\n" {
-			t.Errorf("the file has %q, %v", text, err)
+	// Stores of earlier releases lack the file, lack its first line, or name an earlier format.
+	noError(t, open())
+	noError(t, os.Remove(path))
+	for _, earlier := range []string{"", "none\n", line("0.8.0") + "none\n"} {
+		if earlier != "" {
+			noError(t, os.WriteFile(path, []byte(earlier), 0o600))
 		}
-		noError(t, os.Remove(path))
+		noError(t, open())
+		if text, err := os.ReadFile(path); string(text) != line("0.9.0")+"none\n" {
+			t.Errorf("a file with %q then has %q, %v", earlier, text, err)
+		}
 	}
-	noError(t, os.WriteFile(path, []byte(line("0.9.0")+"what that release adds\n"), 0o600))
-	if err := open(); !errors.Is(err, store.ErrFormat) || !strings.Contains(err.Error(), "causeway 0.9.0") {
+	noError(t, os.WriteFile(path, []byte(line("0.10.0")+"what that release adds\n"), 0o600))
+	if err := open(); !errors.Is(err, store.ErrFormat) || !strings.Contains(err.Error(), "causeway 0.10.0") {
 		t.Errorf("a later format opens with %v", err)
 	}
 	for _, text := range []string{strings.Replace(line("0.8.0"), "0.8", "0.9", 1) + "none\n", line("0.8.0") + "nond\n"} {

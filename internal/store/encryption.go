@@ -25,8 +25,11 @@ const (
 	encryptionFile = "encryption"
 	noKey          = "none" // stands for data that is not encrypted
 	formatPrefix   = "needs-causeway-"
-	formatRelease  = "0.8.0"
+	formatRelease  = "0.9.0"
 )
+
+// earlierFormats lists the releases that began the formats before formatRelease. A store is migrated from each of them.
+var earlierFormats = []string{"0.8.0"}
 
 var keyID = regexp.MustCompile(`^[0-9a-f]{12}$`)
 
@@ -57,7 +60,8 @@ func checkKeys(dir string, keys *keyring.Ring) (used []string, marked bool, err 
 	}
 	used = strings.Fields(string(text))
 	marked = len(used) > 0 && used[0] == formatLine(formatRelease)
-	if marked {
+	isEarlier := func(release string) bool { return len(used) > 0 && used[0] == formatLine(release) }
+	if marked || slices.ContainsFunc(earlierFormats, isEarlier) {
 		used = used[1:]
 	}
 	holds := func(name string) bool { return disk.Exists(filepath.Join(dir, name)) }

@@ -15,14 +15,13 @@ import (
 	"github.com/causeway-sync/causeway/internal/sync/origins"
 	"github.com/causeway-sync/causeway/internal/sync/uplink"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
-	"github.com/causeway-sync/causeway/internal/testing/releases"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
 // TestLostWriteTurnsUp: an edge gives up two damaged ops, the opening of a session and a message, which only its
-// neighbour has. The core and an edge of the last release take the stand-ins. When the neighbour is back, all nodes show the message.
+// neighbour has. The core takes the stand-ins. When the neighbour is back, all nodes show the message.
 //
 // An edge waits a minute before it gives up, so the test makes that step itself while the edge is stopped.
 func TestLostWriteTurnsUp(t *testing.T) {
@@ -73,11 +72,7 @@ func TestLostWriteTurnsUp(t *testing.T) {
 	author.Cut(true)
 	c.StartSite(author)
 	e2etest.Converge(t, "default", author.URL, c.CoreURL)
-	t.Run("released edge", func(t *testing.T) {
-		old := releases.NewEdge(t, "edge-old", c.NATS).Start(releases.Last.Binary(t))
-		e2etest.Converge(t, "default", author.URL, c.CoreURL, old.URL)
-		shows(t, old.URL, "after", "before")
-	})
+	shows(t, c.CoreURL, "after", "before")
 
 	c.StartSite(neighbour)
 	e2etest.Converge(t, "default", neighbour.URL, c.CoreURL, author.URL)

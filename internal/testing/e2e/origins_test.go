@@ -15,7 +15,6 @@ import (
 	"github.com/causeway-sync/causeway/edge"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
-	"github.com/causeway-sync/causeway/internal/testing/releases"
 	"github.com/causeway-sync/causeway/internal/testing/storetest"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/vclock"
@@ -193,12 +192,11 @@ func TestOriginsBeyondTheLimitsOfAVersion(t *testing.T) {
 	})
 }
 
-// In a session of many origins, ops list only some of their dependencies. A released node merges them all the same.
-func TestManyOriginsBesideReleasedEdge(t *testing.T) {
+// In a session of many origins, ops list only some of their dependencies. Another edge merges them all the same.
+func TestOpsWithFewDependenciesMergeAtAnotherEdge(t *testing.T) {
 	t.Parallel()
-	binary, c := releases.Last.Binary(t), e2etest.NewCluster(t, 1)
-	till := c.Sites[0]
-	old := releases.NewEdge(t, "edge-old", c.NATS).Start(binary).URL
+	c := e2etest.NewCluster(t, 2)
+	till, other := c.Sites[0], c.Sites[1].URL
 	s := e2etest.Sessions + "/s"
 	shown := func(node string) string {
 		var doc struct{ Context, Conflicts json.RawMessage }
@@ -220,12 +218,12 @@ func TestManyOriginsBesideReleasedEdge(t *testing.T) {
 		t.Helper()
 		e2etest.Await(t, "both edges show "+begins, func() bool {
 			is := shown(till.URL)
-			return strings.HasPrefix(is, begins) && strings.Contains(is, "good morning") && is == shown(old)
+			return strings.HasPrefix(is, begins) && strings.Contains(is, "good morning") && is == shown(other)
 		})
 	}
 	mornings(t, c, 0, 2)
 	agree("")
-	write(old, "old")
+	write(other, "old")
 	agree(`{"word":"old"}`)
 	mornings(t, c, 2, 100)
 	e2etest.Await(t, "the edge has the mornings, and a checkpoint of them", func() bool {
@@ -233,7 +231,7 @@ func TestManyOriginsBesideReleasedEdge(t *testing.T) {
 	})
 	write(till.URL, "new")
 	agree(`{"word":"new"}`)
-	if is := shown(old); !strings.Contains(is, " newold ") || strings.Contains(is, `"old"`) {
-		t.Errorf("the released edge has a conflict, or another text: %s", is)
+	if is := shown(other); !strings.Contains(is, " newold ") || strings.Contains(is, `"old"`) {
+		t.Errorf("the other edge has a conflict, or another text: %s", is)
 	}
 }

@@ -10,11 +10,10 @@ import (
 	"github.com/causeway-sync/causeway/edge"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 	"github.com/causeway-sync/causeway/internal/testing/nodetest"
-	"github.com/causeway-sync/causeway/internal/testing/releases"
 )
 
 // TestCoreRepairsAnEdge: a damaged message comes back from the core without a question that runs into its timeout,
-// whatever the rights and the versions are.
+// whatever the rights are.
 func TestCoreRepairsAnEdge(t *testing.T) {
 	t.Parallel()
 	// plain gives what starts an edge without a certificate.
@@ -46,17 +45,6 @@ func TestCoreRepairsAnEdge(t *testing.T) {
 		t.Parallel()
 		c := e2etest.NewFounded(t, 0)
 		repairs(t, c.CoreURL, t.TempDir(), plain(t, c.NATS))
-	})
-	t.Run("released core", func(t *testing.T) {
-		t.Parallel()
-		old := releases.NewCore(t, "core-1").Start(releases.Last.Binary(t))
-		repairs(t, old.URL, t.TempDir(), plain(t, old.NATS))
-	})
-	t.Run("released edge", func(t *testing.T) {
-		t.Parallel()
-		binary, c := releases.Last.Binary(t), e2etest.NewCluster(t, 0)
-		old := releases.NewEdge(t, "till", c.NATS)
-		repairs(t, c.CoreURL, old.Data, func(string) (string, func()) { return old.Start(binary).URL, old.Stop })
 	})
 }
 

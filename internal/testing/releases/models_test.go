@@ -24,7 +24,7 @@ import (
 type shop struct {
 	url    string
 	server *e2etest.ModelServer
-	site   *e2etest.Site // nil: it runs a release
+	site   *e2etest.Site // nil: it runs as a process of its own
 	turns  atomic.Int64
 }
 
@@ -56,11 +56,11 @@ func newestIs(state string) func(service.Rollout) bool {
 	return func(r service.Rollout) bool { return r.Versions[0].State == state }
 }
 
-// Four shops have customers all the time. One is offline, and one runs the last release and does not follow the rollout of models.
-func TestModelIsRolledOutBesideReleasedEdge(t *testing.T) {
+// Four shops have customers all the time. One is offline, and one follows only the rollout of settings.
+func TestModelIsRolledOutBesideEdgeThatDoesNotFollow(t *testing.T) {
 	t.Parallel()
 	need.Full(t)
-	binary, c := Last.Binary(t), e2etest.NewCluster(t, 0)
+	binary, c := today(t), e2etest.NewCluster(t, 0)
 	models := c.CoreURL + e2etest.ModelRollout
 	var shops []*shop
 	for i := range 3 {
@@ -104,7 +104,7 @@ func TestModelIsRolledOutBesideReleasedEdge(t *testing.T) {
 	startModel(t, c.CoreURL, "model: large", "1s", http.StatusOK, nil)
 	r := e2etest.AwaitRollout(t, models, "the new model to be complete", newestIs("complete"))
 	if !slices.Equal(r.Versions[0].Behind, []string{offline.site.Name}) || r.Others != 1 {
-		t.Errorf("%v are behind and %d do not follow, want %s and the released edge", r.Versions[0].Behind, r.Others, offline.site.Name)
+		t.Errorf("%v are behind and %d do not follow, want %s and one edge", r.Versions[0].Behind, r.Others, offline.site.Name)
 	}
 	awaitModel(t, "large", trial, later)
 	awaitModel(t, "small", offline, old)
@@ -127,7 +127,7 @@ func TestModelIsRolledOutBesideReleasedEdge(t *testing.T) {
 
 	settings := c.CoreURL + "/v1/spaces/default/rollouts/settings"
 	e2etest.Call(t, http.MethodPut, settings, object{"content": "session_ttl: 1h", "steps": []object{{"share": 100, "hold": "1h"}}}, http.StatusOK, nil)
-	e2etest.AwaitRollout(t, settings, "the released edge to apply its settings", func(r service.Rollout) bool {
+	e2etest.AwaitRollout(t, settings, "the edge that follows no models to apply its settings", func(r service.Rollout) bool {
 		return len(r.Edges) == 1 && r.Edges[0].Node == "shop-old" && r.Edges[0].OK
 	})
 	awaitModel(t, "small", old)

@@ -71,6 +71,11 @@ func recordClusters(t *testing.T, r Release) []byte {
 		shown["askers"] = writeAskers(t, r, dir)
 		pack(t, dir, r.path(t, "askers.tar.gz"))
 	}
+	if r.atLeast(decidedSince) {
+		dir := t.TempDir()
+		shown["decided"] = writeDecided(t, r, dir)
+		pack(t, dir, r.path(t, "decided.tar.gz"))
+	}
 	return marshal(t, shown)
 }
 

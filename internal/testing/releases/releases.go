@@ -21,6 +21,7 @@ var All = []Release{
 	{"0.5.0", "5337c1f"},
 	{"0.6.0", "fe4bc08"},
 	{"0.7.0", "d9b1fa8"},
+	{"0.8.0", "bb05d20"},
 }
 
 // Last is the latest release. Today's nodes sync with its nodes, and programs that follow its manual keep working.

@@ -14,7 +14,7 @@ import (
 )
 
 // Unpack returns a temporary copy of a cluster that the release wrote: "dev", "founded", "federated", "answered",
-// "remembered" or "askers". The copy has one data directory for each node.
+// "remembered", "askers", "decided" or "concurrent". The copy has one data directory for each node.
 func (r Release) Unpack(t testing.TB, cluster string) string {
 	t.Helper()
 	archive, err := gzip.NewReader(bytes.NewReader(readFile(t, r.path(t, cluster+".tar.gz"))))
@@ -39,7 +39,12 @@ func (r Release) shown(t *testing.T, part string) object {
 // the core which messages the core has, so the durability of messages is compared only if atCore is true.
 func (r Release) CheckSessions(t *testing.T, node string, atCore bool) {
 	t.Helper()
-	for id, was := range r.shown(t, "sessions") {
+	checkSessions(t, r.shown(t, "sessions"), node, atCore)
+}
+
+func checkSessions(t *testing.T, shown object, node string, atCore bool) {
+	t.Helper()
+	for id, was := range shown {
 		if !atCore {
 			dropDurability(was.(object))
 		}

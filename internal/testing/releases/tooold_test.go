@@ -166,12 +166,12 @@ func (f *fleet) eraseStolenEdge(edge *e2etest.Process) {
 	})
 }
 
-// The last release cannot read compressed values. It must not take them for damage, and repair or remove anything.
+// The last release refuses a store that today's build has opened, and changes nothing in it.
 //
 //test:norace runs the shipped program
 func TestLastReleaseRefusesTodaysStore(t *testing.T) {
 	t.Parallel()
-	old, edge := Numbered("0.7.0").Binary(t), NewEdge(t, "till")
+	old, edge := Last.Binary(t), NewEdge(t, "till")
 	open(t, edge.Start(today(t)).URL+e2etest.Sessions, "ann", "ann")
 	e2etest.Say(t, edge.URL, "ann", "user", strings.Repeat("again ", 100))
 	edge.Stop()
@@ -180,7 +180,7 @@ func TestLastReleaseRefusesTodaysStore(t *testing.T) {
 	defer cancel()
 	said, err := exec.CommandContext(ctx, old, "edge", "--name", "till", "--data", edge.Data, "--core", "",
 		"--api", "127.0.0.1:0", "--clock.chrony", "off").CombinedOutput()
-	if err == nil || !bytes.Contains(said, []byte(`"needs-causeway-0.8.0". Nothing was changed`)) {
+	if err == nil || !bytes.Contains(said, []byte("needs causeway 0.9.0 or later. Nothing was changed")) {
 		t.Errorf("the last release ends with %v, and says %s", err, said)
 	}
 	if !maps.EqualFunc(before, storetest.ReadFiles(t, edge.Data), bytes.Equal) {
