@@ -17,6 +17,7 @@ type Store struct {
 	scanning int
 	Gets     int
 	Puts     int
+	Deletes  int
 	Broken   map[string]bool
 }
 
@@ -48,6 +49,7 @@ func (t *Store) Put(key, value []byte) error {
 
 func (t *Store) Delete(key []byte) error {
 	t.mustNotScan()
+	t.Deletes++
 	k := string(key)
 	if at, found := slices.BinarySearch(t.Keys, k); found {
 		t.Keys = slices.Delete(t.Keys, at, at+1)
