@@ -14,6 +14,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/exchange"
+	"github.com/causeway-sync/causeway/internal/network"
 	"github.com/causeway-sync/causeway/internal/refusal"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/run/process"
@@ -39,8 +40,7 @@ func (e *ListenError) Unwrap() error { return e.Err }
 
 // Listen opens a TCP listener; what names it in the error.
 func Listen(ctx context.Context, what, addr string) (net.Listener, error) {
-	var lc net.ListenConfig
-	l, err := lc.Listen(ctx, "tcp", addr)
+	l, err := network.Listen(ctx, addr)
 	if err != nil {
 		return nil, &ListenError{What: what, Addr: addr, Err: err}
 	}

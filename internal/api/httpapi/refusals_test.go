@@ -478,7 +478,7 @@ func TestEveryCodeIsShown(t *testing.T) {
 	// TestReady, TestVisit and TestNodes show them, and tests of package node those of files.
 	shown := map[string]bool{"not_ready": true, "session_away": true, "node_revoked": true, "upload_broken": true, "file_not_found": true,
 		"too_many_sessions": true, "would_cause_outage": true, // see cmd/causeway
-		"tus_version": true, "checksum_mismatch": true, "upload_size": true, // see internal/testing/e2e/uploads
+		"tus_version": true, "checksum_mismatch": true, "upload_size": true, // see internal/testing/e2e
 		"upload_not_found": true, "upload_moved": true, "file_too_large": true, "hash_mismatch": true, "file_damaged": true, "file_away": true}
 	for _, c := range refusals() {
 		shown[c.code] = true

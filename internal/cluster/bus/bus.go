@@ -19,6 +19,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/cluster/replies"
 	"github.com/causeway-sync/causeway/internal/cluster/streamfiles"
+	"github.com/causeway-sync/causeway/internal/network"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/run/process"
 	"github.com/causeway-sync/causeway/internal/store/keyring"
@@ -171,6 +172,8 @@ func (b *Bus) startServer(ctx context.Context, gate Gate) error {
 	}
 	opts.CustomClientAuthentication = authenticator{b, gate} // kept when options are loaded again
 	opts.CustomRouterAuthentication = routeAuthenticator{b}
+	testNetwork := network.From(ctx)
+	opts.DontListen = testNetwork != nil // the server itself can listen only on a socket
 	srv, err := server.NewServer(opts)
 	if err != nil {
 		return fmt.Errorf("core: nats server options: %w", err)
@@ -207,6 +210,9 @@ func (b *Bus) startServer(ctx context.Context, gate Gate) error {
 	if jc := srv.JetStreamConfig(); jc == nil || !jc.SyncAlways || !jc.Strict {
 		return fmt.Errorf("core: jetstream in %s does not sync always; a core node refuses to run so",
 			filepath.Clean(b.cfg.Dir))
+	}
+	if testNetwork != nil {
+		testNetwork.Forward(b.cfg.Listen, srv.InProcessConn)
 	}
 	return nil
 }

@@ -8,6 +8,8 @@ import (
 	"fmt"
 	"net"
 	"time"
+
+	"github.com/causeway-sync/causeway/internal/network"
 )
 
 // dialer opens every connection to a core node: that of the link, those that measure, and those
@@ -188,7 +190,7 @@ func (d dialer) tcp(ctx context.Context, host, port string) (net.Conn, error) {
 	}
 	nd := net.Dialer{Timeout: d.timeout, Control: smallSegments, KeepAlive: -1} // the link looks after it, at its own pace
 	c, won, errs := firstOf(ctx, ips, addressHeadStart, func(ctx context.Context, ip string) (net.Conn, error) {
-		return nd.DialContext(ctx, "tcp", net.JoinHostPort(ip, port))
+		return network.Dial(ctx, &nd, net.JoinHostPort(ip, port))
 	}, func(c net.Conn) { _ = c.Close() }) // nothing was sent over it
 	if won < 0 {
 		return nil, errors.Join(errs...)

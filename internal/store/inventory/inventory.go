@@ -6,7 +6,7 @@
 // another.
 //
 // To add a kind, list it in [Kinds]. If its fate is [Restored], also implement [Holding], and pass that to
-// [Inventory.Hold]. The test of the inventory in internal/testing/e2e/recovery fails until all of that is done.
+// [Inventory.Hold]. The test of the inventory in internal/testing/e2e fails until all of that is done.
 package inventory
 
 import (

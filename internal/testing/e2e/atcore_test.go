@@ -53,6 +53,7 @@ func retryUntilAtCore(t *testing.T, method, url string, body any) {
 	})
 }
 
+//test:system gossip needs UDP sockets
 func TestLevelCoreCoversTheCauses(t *testing.T) {
 	t.Parallel()
 	c := e2etest.NewCluster(t, 0)
@@ -70,6 +71,7 @@ func TestLevelCoreCoversTheCauses(t *testing.T) {
 	e2etest.Await(t, "the core to show the reply", func() bool { return len(e2etest.Messages(t, c.CoreURL, "default", "ann")) == 2 })
 }
 
+//test:system gossip needs UDP sockets
 func TestErasureAtLevelCoreIsCarriedOut(t *testing.T) {
 	t.Parallel()
 	c := e2etest.NewCluster(t, 0)
@@ -84,16 +86,17 @@ func TestErasureAtLevelCoreIsCarriedOut(t *testing.T) {
 	})
 }
 
+//test:system gossip needs UDP sockets
 func TestRetireWaitsForTheWritesOfNeighbours(t *testing.T) {
 	t.Parallel()
 	c := e2etest.NewFounded(t, 0)
 	till := tillAfterOutage(t, c)
-	if _, err := link.Administer(t.Context(), c.CoreConfig.Data, trust.AdminAsk{Retire: till.Name}); err != nil {
+	if _, err := link.Administer(e2etest.Context(t), c.CoreConfig.Data, trust.AdminAsk{Retire: till.Name}); err != nil {
 		t.Fatal(err)
 	}
 	till.Proxy.Set(thinLink)
 	e2etest.Await(t, "the till to be out", func() bool {
-		told, err := link.Administer(t.Context(), c.CoreConfig.Data, trust.AdminAsk{})
+		told, err := link.Administer(e2etest.Context(t), c.CoreConfig.Data, trust.AdminAsk{})
 		for _, n := range told.Nodes {
 			if n.Name == till.Name {
 				return err == nil && n.State == "revoked"
@@ -108,6 +111,8 @@ func TestRetireWaitsForTheWritesOfNeighbours(t *testing.T) {
 
 // Both tills are lost when the core has the reply but not the question. The status names the session, one call shows the
 // reply at all nodes, and the question takes its place when a till is found again.
+//
+//test:system gossip needs UDP sockets
 func TestOperatorReleasesAWaitingWrite(t *testing.T) {
 	t.Parallel()
 	c := e2etest.NewCluster(t, 0)
@@ -143,8 +148,9 @@ func TestOperatorReleasesAWaitingWrite(t *testing.T) {
 }
 
 // The op of a large message is at the core long before its value.
-func TestLargeValueIsPartOfAtCore(t *testing.T) {
-	t.Parallel()
+func TestLargeValueIsPartOfAtCore(t *testing.T) { e2etest.Virtual(t, testLargeValueIsPartOfAtCore) }
+
+func testLargeValueIsPartOfAtCore(t *testing.T) {
 	c := e2etest.NewCluster(t, 2)
 	one, two := c.Sites[0], c.Sites[1]
 	e2etest.Call(t, "POST", one.URL+e2etest.Sessions, map[string]any{"id": "s"}, 201, nil)

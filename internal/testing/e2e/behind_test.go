@@ -26,7 +26,10 @@ func cutOffEdge(t *testing.T) (*e2etest.Cluster, *e2etest.Site) {
 // TestCutOffEdgeDeniesNoSession: an edge that lacks what a client's version names does not say that the session does
 // not exist. Without a version it does, and it opens new sessions.
 func TestCutOffEdgeDeniesNoSession(t *testing.T) {
-	t.Parallel()
+	e2etest.Virtual(t, testCutOffEdgeDeniesNoSession)
+}
+
+func testCutOffEdgeDeniesNoSession(t *testing.T) {
 	c, s := cutOffEdge(t)
 	s.Run.End(t)
 	opened := e2etest.Call(t, "POST", c.CoreURL+e2etest.Sessions, map[string]any{"id": "s"}, 201, nil, "Causeway-Durability", "core")
@@ -51,7 +54,10 @@ func TestCutOffEdgeDeniesNoSession(t *testing.T) {
 // TestOutboxGoesOnAtACutOffEdge: when the node of a conversation is gone, an outbox goes on with it at an edge that
 // never had it, and begins new ones there. A read of that conversation is not told that there is none.
 func TestOutboxGoesOnAtACutOffEdge(t *testing.T) {
-	t.Parallel()
+	e2etest.Virtual(t, testOutboxGoesOnAtACutOffEdge)
+}
+
+func testOutboxGoesOnAtACutOffEdge(t *testing.T) {
 	c, s := cutOffEdge(t)
 	cl, err := client.New(c.CoreURL, s.URL)
 	if err != nil {
@@ -81,13 +87,13 @@ func TestOutboxGoesOnAtACutOffEdge(t *testing.T) {
 	}
 	say("old", "at the core")
 	old := cl.Session("default", "old")
-	if _, err := old.Append(t.Context(), client.Draft{Role: "user", Content: []byte(`"also there"`)}); err != nil {
+	if _, err := old.Append(e2etest.Context(t), client.Draft{Role: "user", Content: []byte(`"also there"`)}); err != nil {
 		t.Fatal(err)
 	}
 	c.Core.End(t)
 
 	cl.Tries = 2 // one for each node
-	_, err = old.Document(t.Context())
+	_, err = old.Document(e2etest.Context(t))
 	if !client.IsCode(err, "session_away") {
 		t.Errorf("reading the conversation of the node that is gone: %v, want session_away", err)
 	}

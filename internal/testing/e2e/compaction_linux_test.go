@@ -14,6 +14,7 @@ import (
 // Another program has taken every free byte, the node's reserve included.
 //
 //test:norace writes a large store
+//test:system runs nodes as processes
 func TestErasureOnADiskWithoutAFreeByte(t *testing.T) {
 	t.Parallel()
 	dir := storetest.OnSmallDisk(t, "250m")

@@ -20,6 +20,7 @@ const shortestDeadline = config.Duration(10 * time.Second)
 // In each round the edge and the core node are killed during a compaction. CAUSEWAY_KILLS sets the number of kills.
 //
 //test:norace searches many files
+//test:system runs nodes as processes
 func TestCompactionSurvivesKillsUnderWrites(t *testing.T) {
 	t.Parallel()
 	kills, _ := e2etest.KillCounts(t, 4)
@@ -82,13 +83,14 @@ func talkMuch(t *testing.T, node, id string, messages int) {
 }
 
 //test:norace searches many files
+//test:system runs nodes as processes
 func TestStalledBackupHoldsUpNoErasure(t *testing.T) {
 	t.Parallel()
 	p := loneEdge(t, t.TempDir())
 	talkMuch(t, p.URL(), "long", 100) // more than the sockets hold
 	texts := confide(t, p.URL(), "ann")
 	awaitOnDisk(t, p, "", texts, true)
-	stream, err := e2etest.Admin(t, p.URL(), p.Config.Data).Backup(t.Context())
+	stream, err := e2etest.Admin(t, p.URL(), p.Config.Data).Backup(e2etest.Context(t))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -106,6 +108,7 @@ func TestStalledBackupHoldsUpNoErasure(t *testing.T) {
 // A cleared session has no note of its own, and its labels are gone. A request to erase by label must still reach it.
 //
 //test:norace searches many files
+//test:system runs nodes as processes
 func TestClearedSessionLeavesWithALabel(t *testing.T) {
 	t.Parallel()
 	p := loneEdge(t, t.TempDir())

@@ -23,7 +23,10 @@ import (
 //
 //test:norace searches many files
 func TestExpiredContentLeavesTheDisks(t *testing.T) {
-	t.Parallel()
+	e2etest.Virtual(t, testExpiredContentLeavesTheDisks)
+}
+
+func testExpiredContentLeavesTheDisks(t *testing.T) {
 	const within, deleted = config.Duration(10 * time.Second), "deleted-7c1e94b05a3f62d8"
 	c := e2etest.NewCluster(t, 0)
 	c.Core.End(t)
@@ -51,7 +54,7 @@ func TestExpiredContentLeavesTheDisks(t *testing.T) {
 	for node, dir := range dirs {
 		admin := e2etest.Admin(t, node, dir)
 		for end := time.Now().Add(e2etest.Timeout); ; <-time.After(time.Second) {
-			if err := admin.Do(t.Context(), client.Call{Method: "POST", Path: "/v1/store/compact"}, nil); err != nil {
+			if err := admin.Do(e2etest.Context(t), client.Call{Method: "POST", Path: "/v1/store/compact"}, nil); err != nil {
 				t.Fatal(err)
 			}
 			left := onDisk(dir, gone)
@@ -70,7 +73,10 @@ func TestExpiredContentLeavesTheDisks(t *testing.T) {
 
 // A refilled core node has no report of a shop that is cut off. It keeps the session that the shop writes to, until the shop is back.
 func TestRefilledCoreWaitsForOfflineEdge(t *testing.T) {
-	t.Parallel()
+	e2etest.Virtual(t, testRefilledCoreWaitsForOfflineEdge)
+}
+
+func testRefilledCoreWaitsForOfflineEdge(t *testing.T) {
 	const within = 10 * time.Second
 	c := e2etest.NewCluster(t, 1)
 	site := c.Sites[0]
@@ -107,7 +113,10 @@ func TestRefilledCoreWaitsForOfflineEdge(t *testing.T) {
 
 // A core node with an empty store learns from an edge that the cluster is upgraded, and its status says how to agree.
 func TestEmptyCoreLearnsOfTheUpgrade(t *testing.T) {
-	t.Parallel()
+	e2etest.Virtual(t, testEmptyCoreLearnsOfTheUpgrade)
+}
+
+func testEmptyCoreLearnsOfTheUpgrade(t *testing.T) {
 	c := e2etest.NewCluster(t, 1)
 	kept := func() string {
 		var status struct{ Retention service.RetentionStatus }

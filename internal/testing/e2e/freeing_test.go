@@ -29,7 +29,10 @@ func filesAt(t *testing.T, node, path string) int {
 // A retry replaces a large value, and then the first try arrives from an edge that was cut off. The value counts again,
 // although only the other edge ever had its file. Meanwhile a space without those edges is freed.
 func TestReplacedValueWaitsForItsEdges(t *testing.T) {
-	t.Parallel()
+	e2etest.Virtual(t, testReplacedValueWaitsForItsEdges)
+}
+
+func testReplacedValueWaitsForItsEdges(t *testing.T) {
 	c := e2etest.NewCluster(t, 0)
 	own := func(cfg *edge.Config) { cfg.Spaces = []string{"default"} }
 	first, second := c.AddSiteWith("edge-1", own), c.AddSiteWith("edge-2", own)
@@ -72,7 +75,10 @@ func TestReplacedValueWaitsForItsEdges(t *testing.T) {
 // The core is restored to a time before messages that the edge has dropped. They are lost, and the conversation goes on.
 func TestLostHistoryHoldsUpNothing(t *testing.T) {
 	need.Full(t)
-	t.Parallel()
+	e2etest.Virtual(t, testLostHistoryHoldsUpNothing)
+}
+
+func testLostHistoryHoldsUpNothing(t *testing.T) {
 	c := e2etest.NewFounded(t, 0)
 	s := c.AddSiteWith("edge-1", shortHistory)
 	e2etest.Call(t, "POST", s.URL+e2etest.Sessions, map[string]any{"id": "s"}, http.StatusCreated, nil)

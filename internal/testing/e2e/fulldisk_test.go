@@ -3,7 +3,6 @@ package e2e
 import (
 	"bufio"
 	"fmt"
-	"net"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -18,7 +17,7 @@ const hugeReserve = 1 << 60
 // redisSays sends commands to a node's Redis port, and returns the first line of the last answer.
 func redisSays(t *testing.T, address string, commands ...string) (last string) {
 	t.Helper()
-	conn, err := net.Dial("tcp", address)
+	conn, err := e2etest.Dial(address)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -47,8 +46,9 @@ func awaitErased(t *testing.T, node, id string) {
 }
 
 // An edge with a full disk takes erasures, however they come, and nothing else.
-func TestFullEdgeErases(t *testing.T) {
-	t.Parallel()
+func TestFullEdgeErases(t *testing.T) { e2etest.Virtual(t, testFullEdgeErases) }
+
+func testFullEdgeErases(t *testing.T) {
 	c, redis := e2etest.NewRedis(t, 1)
 	full := c.Sites[0]
 	for _, id := range []string{"http", "batch", "clear", "far", "stays"} {
@@ -112,8 +112,9 @@ func TestFullEdgeErases(t *testing.T) {
 }
 
 // A core node with a full disk takes the erasures of its clients and of edges.
-func TestFullCoreErases(t *testing.T) {
-	t.Parallel()
+func TestFullCoreErases(t *testing.T) { e2etest.Virtual(t, testFullCoreErases) }
+
+func testFullCoreErases(t *testing.T) {
 	c := e2etest.NewCluster(t, 1)
 	edge := c.Sites[0]
 	for _, id := range []string{"here", "far"} {

@@ -24,8 +24,9 @@ import (
 // neighbour has. The core takes the stand-ins. When the neighbour is back, all nodes show the message.
 //
 // An edge waits a minute before it gives up, so the test makes that step itself while the edge is stopped.
-func TestLostWriteTurnsUp(t *testing.T) {
-	t.Parallel()
+func TestLostWriteTurnsUp(t *testing.T) { e2etest.Virtual(t, testLostWriteTurnsUp) }
+
+func testLostWriteTurnsUp(t *testing.T) {
 	c := e2etest.NewFounded(t, 2)
 	author, neighbour := c.Sites[0], c.Sites[1]
 	neighbour.Run.End(t)
@@ -88,7 +89,8 @@ func TestLostWriteTurnsUp(t *testing.T) {
 func withStore(t *testing.T, s *e2etest.Site, do func(*node.Node) error) {
 	t.Helper()
 	n, err := node.Open(node.Config{Name: s.Name, Role: node.Standalone{}, Cluster: s.Config.ClusterName, Spaces: []string{node.AllSpaces},
-		Store: store.DefaultOptions(s.Dir), Sweep: time.Hour, Log: e2etest.LogOf(t), Clock: clock.DefaultConfig()})
+		Store: store.DefaultOptions(s.Dir), Sweep: time.Hour, Log: e2etest.LogOf(t), Clock: s.Config.Clock,
+		Read: clock.ReaderFrom(e2etest.Context(t))})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -83,6 +83,8 @@ func agree(t testing.TB, f *e2etest.Fleet, session string) {
 // TestFindEachOther: edges that know one gossip address, of the core node or of
 // a neighbour, find the core, and again when all have come back at other addresses,
 // but for the one where the core node gossips.
+//
+//test:system runs nodes as processes
 func TestFindEachOther(t *testing.T) {
 	t.Parallel()
 	f := newFinders(t, 1, 2)

@@ -9,8 +9,9 @@ import (
 )
 
 // The OpenAI Agents SDK gives all items of other providers the same id, and proxies give ids of any form.
-func TestItemsWithAnyIDGoBack(t *testing.T) {
-	t.Parallel()
+func TestItemsWithAnyIDGoBack(t *testing.T) { e2etest.Virtual(t, testItemsWithAnyIDGoBack) }
+
+func testItemsWithAnyIDGoBack(t *testing.T) {
 	type object = map[string]any
 	const fake = "__fake_id__"
 	sessions := e2etest.NewCluster(t, 1).Sites[0].URL + e2etest.Sessions

@@ -22,7 +22,7 @@ func signInAnn(t *testing.T, node, id string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if d, err := c.Session("default", id).Label(t.Context(), map[string]string{"user": "ann"}); err != nil || d.Labels["user"] != "ann" {
+	if d, err := c.Session("default", id).Label(e2etest.Context(t), map[string]string{"user": "ann"}); err != nil || d.Labels["user"] != "ann" {
 		t.Fatalf("Label gives %v, %v", d.Labels, err)
 	}
 }
@@ -33,7 +33,7 @@ func eraseAnn(t *testing.T, node string, want int) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if done, err := c.EraseLabel(t.Context(), "default", "user=ann"); err != nil || done.Sessions != want || done.ID == "" {
+	if done, err := c.EraseLabel(e2etest.Context(t), "default", "user=ann"); err != nil || done.Sessions != want || done.ID == "" {
 		t.Fatalf("EraseLabel gives %+v, %v, want %d sessions", done, err, want)
 	}
 }
@@ -46,8 +46,9 @@ func awaitOnly(t *testing.T, node string, ids ...string) {
 }
 
 // TestEraseByLabel: the core erases what a cut-off edge sends later, and a person who comes back keeps the new sessions.
-func TestEraseByLabel(t *testing.T) {
-	t.Parallel()
+func TestEraseByLabel(t *testing.T) { e2etest.Virtual(t, testEraseByLabel) }
+
+func testEraseByLabel(t *testing.T) {
 	c := e2etest.NewCluster(t, 2)
 	asked, away := c.Sites[0], c.Sites[1]
 	away.Cut(false)

@@ -49,8 +49,9 @@ func bytesTo(t *testing.T, url string, body []byte, want int, into any) {
 
 // Three edges train a model. The next version is the mean of two updates, weighted by examples; the third one went around
 // the checks of its edge with a number that is none, has no effect, and is named.
-func TestEdgesLearn(t *testing.T) {
-	t.Parallel()
+func TestEdgesLearn(t *testing.T) { e2etest.Virtual(t, testEdgesLearn) }
+
+func testEdgesLearn(t *testing.T) {
 	c := e2etest.NewCluster(t, 3)
 	const rollout = "/v1/spaces/default/rollouts/model"
 	inside := func(node string) string { return node + e2etest.Sessions + "/rollout:model" }

@@ -21,7 +21,10 @@ type leveled struct {
 // few in vain the core is not asked any more. When it is back, firm writes are
 // firm again by themselves, and nothing is lost.
 func TestCoreLevelFallsBackAndReturns(t *testing.T) {
-	t.Parallel()
+	e2etest.Virtual(t, testCoreLevelFallsBackAndReturns)
+}
+
+func testCoreLevelFallsBackAndReturns(t *testing.T) {
 	c := e2etest.NewCluster(t, 1)
 	s := c.Sites[0]
 	s.Run.End(t)
@@ -93,7 +96,10 @@ func TestCoreLevelFallsBackAndReturns(t *testing.T) {
 // What the core has confirmed stays confirmed when the edge stops at once and starts without its link. A later write
 // stays local.
 func TestConfirmationsOutlastAStop(t *testing.T) {
-	t.Parallel()
+	e2etest.Virtual(t, testConfirmationsOutlastAStop)
+}
+
+func testConfirmationsOutlastAStop(t *testing.T) {
 	c := e2etest.NewCluster(t, 1)
 	s := c.Sites[0]
 	e2etest.Call(t, "POST", s.URL+e2etest.Sessions, map[string]any{"id": "s"}, 201, nil)

@@ -2,6 +2,7 @@ package e2e
 
 import (
 	"bytes"
+	"context"
 	"path/filepath"
 	"strings"
 	"sync"
@@ -15,9 +16,10 @@ import (
 )
 
 // One edge gets models while an answer runs, while its server is away, and across a reload and a restart without the core.
-func TestRolledOutModelLasts(t *testing.T) {
-	t.Parallel()
-	c, server, cfg := e2etest.NewCluster(t, 0), e2etest.NewModelServer(t), edge.DefaultConfig()
+func TestRolledOutModelLasts(t *testing.T) { e2etest.Virtual(t, testRolledOutModelLasts) }
+
+func testRolledOutModelLasts(t *testing.T) {
+	c, server, cfg := e2etest.NewCluster(t, 0), e2etest.NewModelServer(t), e2etest.EdgeConfig()
 	cfg.Data, cfg.API, cfg.Core = filepath.Join(c.Dir, "shop"), porttest.Address(t), []string{"nats://" + c.NATS}
 	server.Follow(&cfg)
 	unwilling := c.AddSiteWith("unwilling", func(cfg *edge.Config) {
@@ -28,10 +30,10 @@ func TestRolledOutModelLasts(t *testing.T) {
 	run := func(cfg edge.Config) (stop func()) {
 		t.Helper()
 		var err error
-		if e, err = edge.Open(t.Context(), cfg, "test", e2etest.LogOf(t)); err != nil {
+		if e, err = edge.Open(e2etest.Context(t), cfg, "test", e2etest.LogOf(t)); err != nil {
 			t.Fatal(err)
 		}
-		return nodetest.Run(t, e.Run)
+		return nodetest.Run(t, func(ctx context.Context) error { return e.Run(e2etest.WithNetwork(ctx)) })
 	}
 	models := c.CoreURL + e2etest.ModelRollout
 	start := func(model string) (version string) {

@@ -12,8 +12,9 @@ import (
 // TestNameIsUsedAgain: after "forget me" a person comes back under the same name, while
 // another site has not heard of the erasure. What is written there to the former
 // conversation never appears in the new one.
-func TestNameIsUsedAgain(t *testing.T) {
-	t.Parallel()
+func TestNameIsUsedAgain(t *testing.T) { e2etest.Virtual(t, testNameIsUsedAgain) }
+
+func testNameIsUsedAgain(t *testing.T) {
 	c := e2etest.NewCluster(t, 2)
 	one, two := c.Sites[0], c.Sites[1]
 	const name = "ann+shop@example.org"

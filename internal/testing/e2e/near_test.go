@@ -77,6 +77,8 @@ func follow(t testing.TB, node, since string) string {
 
 // Tills without the core see each other's turns, and the first uplink that returns
 // carries everything to the core, under its true origins.
+//
+//test:system gossip needs UDP sockets
 func TestNeighboursWithoutTheCore(t *testing.T) {
 	t.Parallel()
 	c := newShop(t, 3)
@@ -131,6 +133,8 @@ func TestNeighboursWithoutTheCore(t *testing.T) {
 // A till is put back from a snapshot of its machine while the core is away, which
 // nobody could tell it. Its neighbour has what it wrote since, and has answered that;
 // the till gets it back, uses no number again, and nothing is lost or renamed.
+//
+//test:system gossip needs UDP sockets
 func TestTillPutBackWithoutTheCore(t *testing.T) {
 	t.Parallel()
 	c := newShop(t, 2)
@@ -167,6 +171,8 @@ func TestTillPutBackWithoutTheCore(t *testing.T) {
 }
 
 // Whoever is no neighbour is turned away, whatever it sends.
+//
+//test:system gossip needs UDP sockets
 func TestNeighboursRefuseStrangers(t *testing.T) {
 	t.Parallel()
 	till := newShop(t, 1).Sites[0]

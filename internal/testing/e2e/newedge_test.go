@@ -13,8 +13,9 @@ import (
 // reach; one that does not exist is.
 //
 //test:norace writes and hashes 12,000 messages
-func TestOpenAtNewEdge(t *testing.T) {
-	t.Parallel()
+func TestOpenAtNewEdge(t *testing.T) { e2etest.Virtual(t, testOpenAtNewEdge) }
+
+func testOpenAtNewEdge(t *testing.T) {
 	c := e2etest.NewCluster(t, 0)
 	long := strings.Repeat("the history of the shop ", 40)
 	const old = 120 // sessions, which keep the link busy for much longer than the calls take

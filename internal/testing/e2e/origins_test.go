@@ -3,6 +3,7 @@ package e2e
 import (
 	"encoding/json"
 	"fmt"
+	"net"
 	"net/http"
 	"strings"
 	"testing"
@@ -28,8 +29,9 @@ func originOf(t *testing.T, node string) string {
 }
 
 // A start that writes nothing costs nothing: no other node stores its origin, and no feed or stream grows.
-func TestStartWithoutWrites(t *testing.T) {
-	t.Parallel()
+func TestStartWithoutWrites(t *testing.T) { e2etest.Virtual(t, testStartWithoutWrites) }
+
+func testStartWithoutWrites(t *testing.T) {
 	c := e2etest.NewCluster(t, 2)
 	till, other := c.Sites[0], c.Sites[1]
 	e2etest.Call(t, "POST", till.URL+e2etest.Sessions, map[string]any{"id": "s"}, http.StatusCreated, nil)
@@ -75,11 +77,16 @@ func TestStartWithoutWrites(t *testing.T) {
 	}
 }
 
+// testDialer connects a NATS client over the test's network.
+type testDialer struct{}
+
+func (testDialer) Dial(_, addr string) (net.Conn, error) { return e2etest.Dial(addr) }
+
 // mornings sends the core what tills wrote after their starts number from to to: one message each, in the session s.
 func mornings(t *testing.T, c *e2etest.Cluster, from, to int) {
 	t.Helper()
 	e2etest.AwaitReady(t, c.CoreURL)
-	nc, err := nats.Connect("nats://" + c.NATS)
+	nc, err := nats.Connect("nats://"+c.NATS, nats.SetCustomDialer(testDialer{}))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -154,7 +161,10 @@ func takesLongVersions(t *testing.T, node string, mornings int) {
 // A cluster goes on when its origins no longer fit into one message of an attach, an op or a header. It shortens its versions, and still
 // takes the long ones that clients have stored.
 func TestOriginsBeyondTheLimitsOfAVersion(t *testing.T) {
-	t.Parallel()
+	e2etest.Virtual(t, testOriginsBeyondTheLimitsOfAVersion)
+}
+
+func testOriginsBeyondTheLimitsOfAVersion(t *testing.T) {
 	const many = protocol.MaxFeedsPerAttach + 100
 	c := e2etest.NewCluster(t, 0)
 	mornings(t, c, 0, many)
@@ -194,7 +204,10 @@ func TestOriginsBeyondTheLimitsOfAVersion(t *testing.T) {
 
 // In a session of many origins, ops list only some of their dependencies. Another edge merges them all the same.
 func TestOpsWithFewDependenciesMergeAtAnotherEdge(t *testing.T) {
-	t.Parallel()
+	e2etest.Virtual(t, testOpsWithFewDependenciesMergeAtAnotherEdge)
+}
+
+func testOpsWithFewDependenciesMergeAtAnotherEdge(t *testing.T) {
 	c := e2etest.NewCluster(t, 2)
 	till, other := c.Sites[0], c.Sites[1].URL
 	s := e2etest.Sessions + "/s"

@@ -13,8 +13,9 @@ import (
 // Clients send many more writes without waiting than are carried out at a time.
 // A write is let in behind those before it, so none that is inside waits for one
 // that is not: such a wait would end only when MaxWait refuses a write.
-func TestPipelinesShareFewPlaces(t *testing.T) {
-	t.Parallel()
+func TestPipelinesShareFewPlaces(t *testing.T) { e2etest.Virtual(t, testPipelinesShareFewPlaces) }
+
+func testPipelinesShareFewPlaces(t *testing.T) {
 	const clients, writes = 4, 100
 	c := e2etest.NewCluster(t, 1)
 	s := c.Sites[0]
@@ -25,7 +26,7 @@ func TestPipelinesShareFewPlaces(t *testing.T) {
 	var all sync.WaitGroup
 	for range clients {
 		all.Go(func() {
-			c, err := wsraw.Dial(s.URL, "/v1/stream", wsraw.Options{})
+			c, err := e2etest.DialWebSocket(s.URL, "/v1/stream", wsraw.Options{})
 			if err != nil {
 				t.Error(err)
 				return

@@ -12,8 +12,9 @@ import (
 
 // TestPreviewsFetchNothing: with and without the core, a list shows the last messages that an edge holds, and says
 // why it lacks the others.
-func TestPreviewsFetchNothing(t *testing.T) {
-	t.Parallel()
+func TestPreviewsFetchNothing(t *testing.T) { e2etest.Virtual(t, testPreviewsFetchNothing) }
+
+func testPreviewsFetchNothing(t *testing.T) {
 	c := e2etest.NewFounded(t, 0)
 	whole := c.AddSiteWith("edge-1", func(cfg *edge.Config) { cfg.Sync.FileCache = 1 }) // so that it fetches nothing ahead
 	short := c.AddSiteWith("edge-2", shortHistory)

@@ -61,6 +61,7 @@ func confide(t *testing.T, node, id string) (texts []string) {
 // One edge is away during the erasure, and writes to the session meanwhile. The other nodes are killed as they compact.
 //
 //test:norace searches many files
+//test:system runs nodes as processes
 func TestErasureLeavesNothingOnAnyDisk(t *testing.T) {
 	t.Parallel()
 	for name, key := range map[string]string{"plain": "", "encrypted": storeKey} {
@@ -143,6 +144,8 @@ func awaitOnDisk(t *testing.T, p *e2etest.Process, key string, texts []string, w
 
 // Each round converts a fresh copy of released data, kills the node on the way, and does the same with a change of the
 // key. CAUSEWAY_KILLS sets the number of rounds.
+//
+//test:system runs the binary of a release
 func TestConversionSurvivesKills(t *testing.T) {
 	t.Parallel()
 	rounds, _ := e2etest.KillCounts(t, 1)

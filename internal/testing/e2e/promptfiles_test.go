@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
-	"net/http/httptest"
 	"slices"
 	"strings"
 	"testing"
@@ -33,12 +32,14 @@ type promptScene struct {
 // TestCustomerReadsNoPromptInAFile tries each way to the file of a long prompt: at the edge that wrote it, at an edge
 // that has to fetch it, and at both while they lack the ops that refer to it.
 func TestCustomerReadsNoPromptInAFile(t *testing.T) {
-	t.Parallel()
-	model := httptest.NewServer(scripted.Model{})
-	t.Cleanup(model.Close)
+	e2etest.Virtual(t, testCustomerReadsNoPromptInAFile)
+}
+
+func testCustomerReadsNoPromptInAFile(t *testing.T) {
+	model := e2etest.Serve(t, scripted.Model{})
 	settings := func(cfg *edge.Config) {
 		shortHistory(cfg)
-		text := fmt.Appendf(nil, `models: {m: [{url: "%s/v1", api: responses, model: m, spaces: ["*"]}]}`, model.URL)
+		text := fmt.Appendf(nil, `models: {m: [{url: "%s/v1", api: responses, model: m, spaces: ["*"]}]}`, model)
 		if err := config.Parse("edge.yaml", text, cfg); err != nil {
 			t.Fatal(err)
 		}
@@ -65,7 +66,7 @@ func newPromptScene(t *testing.T, c *e2etest.Cluster, node string) promptScene {
 	var made struct{ Token string }
 	create := client.Call{Method: http.MethodPost, Path: "/v1/tokens",
 		Body: []byte(`{"subject": "ann", "scope": "write:default/ann ask:m", "say": ["user"]}`)}
-	if err := e2etest.Admin(t, c.CoreURL, c.CoreConfig.Data).Do(t.Context(), create, &made); err != nil {
+	if err := e2etest.Admin(t, c.CoreURL, c.CoreConfig.Data).Do(e2etest.Context(t), create, &made); err != nil {
 		t.Fatal(err)
 	}
 	s := promptScene{scan: e2etest.Attach(t, node, "ann", annsScan), customer: []string{"Authorization", "Bearer " + made.Token}}

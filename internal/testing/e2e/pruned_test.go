@@ -9,7 +9,10 @@ import (
 
 // The core asks each edge about a pruning, and then all nodes free the checkpoints.
 func TestPrunedCheckpointsLeaveOnceEachEdgeHasThePruning(t *testing.T) {
-	t.Parallel()
+	e2etest.Virtual(t, testPrunedCheckpointsLeaveOnceEachEdgeHasThePruning)
+}
+
+func testPrunedCheckpointsLeaveOnceEachEdgeHasThePruning(t *testing.T) {
 	const pruned = "checkpoint-5d41b7e0"
 	c := e2etest.NewCluster(t, 0)
 	office, shop := c.AddSite("office"), c.AddSite("shop")

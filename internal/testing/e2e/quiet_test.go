@@ -9,7 +9,10 @@ import (
 // A quiet edge stores the core's confirmations with its next commit. Without one it stores them when it stops, so that
 // it shows no backlog after a start without its link.
 func TestQuietEdgeKeepsItsCursorsAtAStop(t *testing.T) {
-	t.Parallel()
+	e2etest.Virtual(t, testQuietEdgeKeepsItsCursorsAtAStop)
+}
+
+func testQuietEdgeKeepsItsCursorsAtAStop(t *testing.T) {
 	c := e2etest.NewCluster(t, 0)
 	till := c.AddSite("till")
 	e2etest.Call(t, "POST", till.URL+e2etest.Sessions, map[string]any{"id": "s"}, 201, nil)

@@ -19,6 +19,8 @@ import (
 
 // What an operator gets wrong at a start is refused with an error that says
 // what, and leaves what runs alone (F56).
+//
+//test:system needs ports that are in use, and the default of insecure
 func TestRefusedStarts(t *testing.T) {
 	t.Parallel()
 	c := e2etest.NewCluster(t, 1)
@@ -82,17 +84,18 @@ func stopped(t *testing.T, c *e2etest.Cluster) string {
 
 // An edge of another cluster is refused by the core and says so; it goes on
 // working alone. So does one whose core cannot be reached.
-func TestEdgeWithoutItsCore(t *testing.T) {
-	t.Parallel()
+func TestEdgeWithoutItsCore(t *testing.T) { e2etest.Virtual(t, testEdgeWithoutItsCore) }
+
+func testEdgeWithoutItsCore(t *testing.T) {
 	c := e2etest.NewCluster(t, 0)
 	for name, change := range map[string]func(*edge.Config){
 		"foreign": func(cfg *edge.Config) { cfg.ClusterName = "another" },
 		"alone":   func(cfg *edge.Config) { cfg.Core = []string{"nats://127.0.0.1:1"} },
 	} {
-		cfg := edge.DefaultConfig()
+		cfg := e2etest.EdgeConfig()
 		cfg.Node, cfg.Data, cfg.API, cfg.Core = name, filepath.Join(c.Dir, name), "127.0.0.1:0", []string{"nats://" + c.NATS}
 		change(&cfg)
-		e, err := edge.Open(context.Background(), cfg, "test", e2etest.LogOf(t))
+		e, err := edge.Open(e2etest.Context(t), cfg, "test", e2etest.LogOf(t))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -124,8 +127,9 @@ func TestEdgeWithoutItsCore(t *testing.T) {
 }
 
 // An edge whose disk has no room for deliveries names that, and does not blame the link.
-func TestFullEdgeNamesItsDisk(t *testing.T) {
-	t.Parallel()
+func TestFullEdgeNamesItsDisk(t *testing.T) { e2etest.Virtual(t, testFullEdgeNamesItsDisk) }
+
+func testFullEdgeNamesItsDisk(t *testing.T) {
 	c := e2etest.NewCluster(t, 2)
 	one, two := c.Sites[0], c.Sites[1]
 	one.Run.End(t)
@@ -140,8 +144,9 @@ func TestFullEdgeNamesItsDisk(t *testing.T) {
 
 // An edge whose disk is down to its reserve refuses writes with a clear code;
 // it still serves, and takes what others write (F7).
-func TestDiskReserve(t *testing.T) {
-	t.Parallel()
+func TestDiskReserve(t *testing.T) { e2etest.Virtual(t, testDiskReserve) }
+
+func testDiskReserve(t *testing.T) {
 	c := e2etest.NewCluster(t, 2)
 	one, two := c.Sites[0], c.Sites[1]
 	e2etest.Call(t, "POST", one.URL+e2etest.Sessions, map[string]any{"id": "s"}, 201, nil)

@@ -14,6 +14,8 @@ import (
 
 // TestCoreRepairsAnEdge: a damaged message comes back from the core without a question that runs into its timeout,
 // whatever the rights are.
+//
+//test:system only over a socket does the core see that an edge has no certificate
 func TestCoreRepairsAnEdge(t *testing.T) {
 	t.Parallel()
 	// plain gives what starts an edge without a certificate.

@@ -45,7 +45,10 @@ func (collected) Close() {}
 // Three requests go to one edge and, as retries, to a second edge that is cut off. Two of them are overridden at
 // the first edge. Readers, followers and a change feed see each request once.
 func TestRetryAtASecondNodeHasOneEffect(t *testing.T) {
-	t.Parallel()
+	e2etest.Virtual(t, testRetryAtASecondNodeHasOneEffect)
+}
+
+func testRetryAtASecondNodeHasOneEffect(t *testing.T) {
 	c := e2etest.NewCluster(t, 2)
 	first, second := c.Sites[0].URL+e2etest.Sessions+"/s", c.Sites[1].URL+e2etest.Sessions+"/s"
 	e2etest.Call(t, "POST", c.Sites[0].URL+e2etest.Sessions, map[string]any{"id": "s"}, 201, nil)
@@ -90,7 +93,7 @@ func TestRetryAtASecondNodeHasOneEffect(t *testing.T) {
 	}
 	sink := make(collected, 100)
 	f := feed.Feed{API: api, Space: "default", Name: "crm", Sink: sink, Log: slog.New(slog.DiscardHandler)}
-	ctx, stop := context.WithCancel(t.Context())
+	ctx, stop := context.WithCancel(e2etest.Context(t))
 	ended := make(chan error)
 	go func() { ended <- f.Run(ctx) }()
 	defer func() { stop(); <-ended }()

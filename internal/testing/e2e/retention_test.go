@@ -16,8 +16,9 @@ type latePage struct {
 // A session that ended is forgotten everywhere when its time has come, and one that
 // goes on is not. What an edge that was away for longer had written to it is kept
 // and told, until somebody erases the session.
-func TestSessionsAreForgotten(t *testing.T) {
-	t.Parallel()
+func TestSessionsAreForgotten(t *testing.T) { e2etest.Virtual(t, testSessionsAreForgotten) }
+
+func testSessionsAreForgotten(t *testing.T) {
 	c := e2etest.NewCluster(t, 2)
 	c.Core.End(t)
 	c.CoreConfig.Retention = config.Duration(time.Second)
@@ -88,7 +89,10 @@ func forgottenOps(t testing.TB, node string) (ops int) {
 // A retry replaces a value, and its edge frees that value. The first try is older than the value, and comes late. The core
 // has kept the value meanwhile, so all nodes show it again.
 func TestLateFirstTryBringsAFreedValueBack(t *testing.T) {
-	t.Parallel()
+	e2etest.Virtual(t, testLateFirstTryBringsAFreedValueBack)
+}
+
+func testLateFirstTryBringsAFreedValueBack(t *testing.T) {
 	need.Full(t) // the core takes most of a minute to miss an edge
 	const path = e2etest.Sessions + "/s"
 	c := e2etest.NewCluster(t, 0)

@@ -95,8 +95,9 @@ func retries(t testing.TB) int {
 // cut, after they are healed, after restarts. None has an
 // effect, so digests and versions stay; the same key
 // with another body is refused wherever the first is known.
-func TestRetriesHaveNoEffect(t *testing.T) {
-	t.Parallel()
+func TestRetriesHaveNoEffect(t *testing.T) { e2etest.Virtual(t, testRetriesHaveNoEffect) }
+
+func testRetriesHaveNoEffect(t *testing.T) {
 	total := retries(t)
 	c := e2etest.NewCluster(t, 2)
 	s := &sender{t: t, rng: rand.New(rand.NewPCG(11, 3)), urls: c.URLs}

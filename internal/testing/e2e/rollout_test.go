@@ -28,8 +28,9 @@ func used(t *testing.T, node string, likes func(content string) bool) string {
 
 // A bad prompt comes to one edge of four, whose link is cut then. The edge goes back by itself, and remembers that over a
 // restart; when the link is back, the core takes the prompt back everywhere. An edge that was away for the next one uses it when it is back.
-func TestBadPromptGoesBack(t *testing.T) {
-	t.Parallel()
+func TestBadPromptGoesBack(t *testing.T) { e2etest.Virtual(t, testBadPromptGoesBack) }
+
+func testBadPromptGoesBack(t *testing.T) {
 	c := e2etest.NewCluster(t, 4)
 	likes := func(content string) bool { return content != "rude" }
 	start := func(content string, steps ...map[string]any) {
@@ -91,8 +92,9 @@ func TestBadPromptGoesBack(t *testing.T) {
 }
 
 // An edge takes its settings from a rollout, and refuses those that it cannot read: the ones before stay.
-func TestSettingsAreRolledOut(t *testing.T) {
-	t.Parallel()
+func TestSettingsAreRolledOut(t *testing.T) { e2etest.Virtual(t, testSettingsAreRolledOut) }
+
+func testSettingsAreRolledOut(t *testing.T) {
 	c := e2etest.NewCluster(t, 1)
 	s := c.AddSiteWith("edge-set", func(cfg *edge.Config) { cfg.Settings = "default" })
 	const settings = "/v1/spaces/default/rollouts/settings"
@@ -131,8 +133,9 @@ func TestSettingsAreRolledOut(t *testing.T) {
 
 // However many versions are started and never come to all edges, the others use the last one that did. A version may have
 // the content of an earlier one, as after a revert.
-func TestManyVersions(t *testing.T) {
-	t.Parallel()
+func TestManyVersions(t *testing.T) { e2etest.Virtual(t, testManyVersions) }
+
+func testManyVersions(t *testing.T) {
 	c := e2etest.NewCluster(t, 3)
 	whole, part := map[string]any{"share": 100, "hold": "6s"}, map[string]any{"share": 10, "hold": "1h"}
 	start := func(content string, steps ...map[string]any) {

@@ -11,7 +11,10 @@ import (
 // An edge that goes back still knows, also after a restart, that its application approved the version. When the edge
 // leaves the complete version, both the edge and the core say so.
 func TestEdgeReturnsToApprovedVersion(t *testing.T) {
-	t.Parallel()
+	e2etest.Virtual(t, testEdgeReturnsToApprovedVersion)
+}
+
+func testEdgeReturnsToApprovedVersion(t *testing.T) {
 	c := e2etest.NewCluster(t, 1)
 	s := c.Sites[0]
 	state := func(node string) (r service.Rollout) {

@@ -108,6 +108,7 @@ func (w talker) revise(node, id, prefix string) {
 // The core and one edge have search records, which are current in some rounds and behind in others. The other edge has none.
 //
 //test:norace runs many searches
+//test:system runs nodes as processes
 func TestSearchAgreesWithTheExport(t *testing.T) {
 	t.Parallel()
 	binary, f, w := nodetest.Binary(t), e2etest.NewFleet(t, 1, 2), talker{t, rand.New(rand.NewPCG(need.Seed(t), 2))}
@@ -219,6 +220,7 @@ func loneSearchEdgeOf(t *testing.T, binary string) *e2etest.Process {
 }
 
 //test:norace imports large files
+//test:system runs nodes as processes
 func TestSearchOfRecordedConversations(t *testing.T) {
 	t.Parallel()
 	files := datatest.Conversations(t, "tau-")
@@ -233,6 +235,7 @@ func TestSearchOfRecordedConversations(t *testing.T) {
 // edits are found after the next upgrade.
 //
 //test:norace searches many files
+//test:system runs the binary of a release
 func TestReleaseErasesSearchRecords(t *testing.T) {
 	t.Parallel()
 	released, p := releases.Numbered("0.3.0").Binary(t), loneSearchEdgeOf(t, releases.Numbered("0.7.0").Binary(t))
@@ -269,6 +272,7 @@ func TestReleaseErasesSearchRecords(t *testing.T) {
 // Release 0.4.0 keeps curly apostrophes in its records. Today's code finds the text in those records too.
 //
 //test:norace searches many files
+//test:system runs the binary of a release
 func TestApostrophesInRecordsOfARelease(t *testing.T) {
 	t.Parallel()
 	released := releases.Numbered("0.4.0").Binary(t)

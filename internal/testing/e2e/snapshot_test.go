@@ -19,6 +19,8 @@ func wantOrigins(t *testing.T, node string, want int) {
 
 // TestDiskSnapshotCannotFork puts a copy of a stopped edge back so that the store cannot tell. The original has written
 // since, and only a neighbour has those writes. The copy must not use their numbers again.
+//
+//test:system gossip needs UDP sockets
 func TestDiskSnapshotCannotFork(t *testing.T) {
 	t.Parallel()
 	c := newShop(t, 2)

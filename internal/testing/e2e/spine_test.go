@@ -14,8 +14,9 @@ import (
 
 // A conversation begun at one edge goes on at another, and reads the same at
 // every replica.
-func TestConversationIsEverywhere(t *testing.T) {
-	t.Parallel()
+func TestConversationIsEverywhere(t *testing.T) { e2etest.Virtual(t, testConversationIsEverywhere) }
+
+func testConversationIsEverywhere(t *testing.T) {
 	c := e2etest.NewCluster(t, 2)
 	one, two := c.Sites[0], c.Sites[1]
 	e2etest.Call(t, "POST", one.URL+e2etest.Sessions, map[string]any{"id": "s1"}, 201, nil)
@@ -36,8 +37,9 @@ func TestConversationIsEverywhere(t *testing.T) {
 // Both sides of a cut link go on, with half of the writes in the same session;
 // healed, they agree on one order in which branches are not interleaved, and
 // conflicts are visible.
-func TestCutLinkConverges(t *testing.T) {
-	t.Parallel()
+func TestCutLinkConverges(t *testing.T) { e2etest.Virtual(t, testCutLinkConverges) }
+
+func testCutLinkConverges(t *testing.T) {
 	c := e2etest.NewCluster(t, 2)
 	one, two := c.Sites[0], c.Sites[1]
 	for _, id := range []string{"both", "only-1", "only-2"} {
@@ -85,8 +87,9 @@ func TestCutLinkConverges(t *testing.T) {
 }
 
 // The same request sent to two edges that are apart has one effect.
-func TestRetryAtAnotherEdge(t *testing.T) {
-	t.Parallel()
+func TestRetryAtAnotherEdge(t *testing.T) { e2etest.Virtual(t, testRetryAtAnotherEdge) }
+
+func testRetryAtAnotherEdge(t *testing.T) {
 	c := e2etest.NewCluster(t, 2)
 	one, two := c.Sites[0], c.Sites[1]
 	e2etest.Call(t, "POST", one.URL+e2etest.Sessions, map[string]any{"id": "s"}, 201, nil)
@@ -110,8 +113,9 @@ func TestRetryAtAnotherEdge(t *testing.T) {
 // The long version: behind a cut link 1,000 messages and 200 context patches
 // on each side, half of them in the same ten sessions. Healed, every replica
 // shows the same order and the same conflicts, nothing lost, nothing twice.
-func TestLongCutConverges(t *testing.T) {
-	t.Parallel()
+func TestLongCutConverges(t *testing.T) { e2etest.Virtual(t, testLongCutConverges) }
+
+func testLongCutConverges(t *testing.T) {
 	const shared, writes, patches = 10, 1000, 200
 	c := e2etest.NewCluster(t, 2)
 	for i := range shared {

@@ -9,8 +9,9 @@ import (
 
 // A session's way to the core can be followed, and over the link the edge learns
 // what the core shows.
-func TestWhatIsAtTheCore(t *testing.T) {
-	t.Parallel()
+func TestWhatIsAtTheCore(t *testing.T) { e2etest.Virtual(t, testWhatIsAtTheCore) }
+
+func testWhatIsAtTheCore(t *testing.T) {
 	c := e2etest.NewCluster(t, 1)
 	edge := c.Sites[0]
 	e2etest.Call(t, "POST", edge.URL+e2etest.Sessions, map[string]any{"id": "s1"}, 201, nil)
@@ -45,6 +46,8 @@ func TestWhatIsAtTheCore(t *testing.T) {
 }
 
 // The core knows how an edge is, and lists it when it is gone, also after a restart.
+//
+//test:system runs nodes as processes
 func TestEdgeTellsTheCoreHowItIs(t *testing.T) {
 	t.Parallel()
 	f := e2etest.NewFleet(t, 1, 1)

@@ -107,6 +107,8 @@ func (p *stopPair) refused(id string, resp *http.Response, text []byte) {
 
 // TestStoppingNodeRefusesWaitingWrite: a write that waits for its Causeway-Version when SIGTERM
 // comes gets 503, and is not stored.
+//
+//test:system runs nodes as processes
 func TestStoppingNodeRefusesWaitingWrite(t *testing.T) {
 	t.Parallel()
 	p := newStopPair(t)
@@ -125,7 +127,10 @@ func TestStoppingNodeRefusesWaitingWrite(t *testing.T) {
 // TestStoppingNodeAcknowledgesStoredWrite: a write that is committed and waits for the core is told
 // that it is stored here, and no more than that.
 func TestStoppingNodeAcknowledgesStoredWrite(t *testing.T) {
-	t.Parallel()
+	e2etest.Virtual(t, testStoppingNodeAcknowledgesStoredWrite)
+}
+
+func testStoppingNodeAcknowledgesStoredWrite(t *testing.T) {
 	c := e2etest.NewCluster(t, 1)
 	s := c.Sites[0]
 	s.Run.End(t)
@@ -156,6 +161,8 @@ func TestStoppingNodeAcknowledgesStoredWrite(t *testing.T) {
 }
 
 // TestClientsLeaveAStoppingNode: each library makes the write at the next node, under the same key.
+//
+//test:system runs nodes as processes
 func TestClientsLeaveAStoppingNode(t *testing.T) {
 	t.Parallel()
 	python := filepath.Join(need.Repository(t), "client/python/.venv/bin/python")

@@ -90,7 +90,10 @@ func (e *editor) patch(t testing.TB, edits ...text.Edit) {
 // cut, 2,000 edits each, one of them killed and started again in between. Healed,
 // every node has one text, with every word in it once.
 func TestTextOfThreeEdgesWithCutLinks(t *testing.T) {
-	t.Parallel()
+	e2etest.Virtual(t, testTextOfThreeEdgesWithCutLinks)
+}
+
+func testTextOfThreeEdgesWithCutLinks(t *testing.T) {
 	const calls, editsPerCall = 400, 5
 	c := e2etest.NewCluster(t, 3)
 	e2etest.Call(t, "POST", c.CoreURL+e2etest.Sessions, map[string]any{"id": "s"}, 201, nil)
@@ -154,8 +157,9 @@ func readText(t testing.TB, url string) string {
 }
 
 // TestTextRetriedAtAnotherEdge sends one edit to two edges that are apart.
-func TestTextRetriedAtAnotherEdge(t *testing.T) {
-	t.Parallel()
+func TestTextRetriedAtAnotherEdge(t *testing.T) { e2etest.Virtual(t, testTextRetriedAtAnotherEdge) }
+
+func testTextRetriedAtAnotherEdge(t *testing.T) {
 	c := e2etest.NewCluster(t, 2)
 	e2etest.Call(t, "POST", c.CoreURL+e2etest.Sessions, map[string]any{"id": "s"}, 201, nil)
 	path := e2etest.Sessions + "/s/texts/notes"

@@ -12,8 +12,9 @@ import (
 // TestThinLink: an edge with a backlog comes back behind a link over which that takes
 // longer than a link may be silent; so does one big message for it. Neither the
 // connection nor the attachment is taken for dead, and all arrives.
-func TestThinLink(t *testing.T) {
-	t.Parallel()
+func TestThinLink(t *testing.T) { e2etest.Virtual(t, testThinLink) }
+
+func testThinLink(t *testing.T) {
 	c := e2etest.NewCluster(t, 1)
 	edge := c.Sites[0]
 	e2etest.Call(t, "POST", edge.URL+e2etest.Sessions, map[string]any{"id": "s"}, 201, nil)

@@ -16,8 +16,9 @@ import (
 // moment: one gets it, by the core's word, and all others hear of him. When the
 // link of one edge is cut, it refuses. With the fallback it decides by itself
 // and says so, and after the cut both claims are shown.
-func TestToolCallIsClaimedOnce(t *testing.T) {
-	t.Parallel()
+func TestToolCallIsClaimedOnce(t *testing.T) { e2etest.Virtual(t, testToolCallIsClaimedOnce) }
+
+func testToolCallIsClaimedOnce(t *testing.T) {
 	const calls = 40
 	c := e2etest.NewCluster(t, 2)
 	e2etest.OpenCalls(t, c.CoreURL, "s", calls+2)
@@ -107,7 +108,10 @@ func claimTask(t *testing.T, node, by, task string, want int) {
 
 // The only edge that writes a space decides there during a cut, and nobody else does.
 func TestOwnerOfASpaceDecidesAlone(t *testing.T) {
-	t.Parallel()
+	e2etest.Virtual(t, testOwnerOfASpaceDecidesAlone)
+}
+
+func testOwnerOfASpaceDecidesAlone(t *testing.T) {
 	c := e2etest.NewCluster(t, 2)
 	till, other := c.Sites[0], c.Sites[1]
 	e2etest.Call(t, "POST", till.URL+e2etest.Sessions, map[string]any{"id": "s"}, 201, nil)
@@ -138,7 +142,10 @@ func cutOff(t *testing.T, edge *e2etest.Site) {
 
 // A cut-off edge decides the calls that it writes, also in a space that it does not own.
 func TestAuthorOfACallDecidesAlone(t *testing.T) {
-	t.Parallel()
+	e2etest.Virtual(t, testAuthorOfACallDecidesAlone)
+}
+
+func testAuthorOfACallDecidesAlone(t *testing.T) {
 	c := e2etest.NewCluster(t, 1)
 	till := c.Sites[0]
 	cutOff(t, till)
@@ -157,7 +164,10 @@ func TestAuthorOfACallDecidesAlone(t *testing.T) {
 
 // The claim of a graph's call has the same decider as a claim by the call's id.
 func TestAuthorOfAGraphCallDecidesAlone(t *testing.T) {
-	t.Parallel()
+	e2etest.Virtual(t, testAuthorOfAGraphCallDecidesAlone)
+}
+
+func testAuthorOfAGraphCallDecidesAlone(t *testing.T) {
 	c := e2etest.NewCluster(t, 2)
 	till, other := c.Sites[0], c.Sites[1]
 	shareDefault(t, c)
@@ -222,8 +232,9 @@ func claimPayment(t *testing.T, node string) (got e2etest.Tool) {
 }
 
 // A claim that waits for the core keeps nobody else from writing: the core's answer is held until other writes are done.
-func TestClaimKeepsNobodyOut(t *testing.T) {
-	t.Parallel()
+func TestClaimKeepsNobodyOut(t *testing.T) { e2etest.Virtual(t, testClaimKeepsNobodyOut) }
+
+func testClaimKeepsNobodyOut(t *testing.T) {
 	s := silentCore(t, 50*time.Second)
 	before := s.Proxy.Stats(linkproxy.ToTarget).Bytes
 	claimed := make(chan e2etest.Tool, 1)
@@ -242,7 +253,10 @@ func TestClaimKeepsNobodyOut(t *testing.T) {
 }
 
 func TestClaimOverASilentLinkFallsBack(t *testing.T) {
-	t.Parallel()
+	e2etest.Virtual(t, testClaimOverASilentLinkFallsBack)
+}
+
+func testClaimOverASilentLinkFallsBack(t *testing.T) {
 	if got := claimPayment(t, silentCore(t, time.Second).URL); got.Fallback != "core_timeout" || got.Claim.Decided != "local" {
 		t.Errorf("the claim got %+v, want it decided here after its time", got)
 	}

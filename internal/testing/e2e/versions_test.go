@@ -56,8 +56,9 @@ func caughtUpID(t *testing.T, url, since string) (id string) {
 
 // TestShortVersions: after many origins have written, versions name a checkpoint. Each node that has it takes them
 // wherever it takes a version, and one that is cut off says why it cannot.
-func TestShortVersions(t *testing.T) {
-	t.Parallel()
+func TestShortVersions(t *testing.T) { e2etest.Virtual(t, testShortVersions) }
+
+func testShortVersions(t *testing.T) {
 	c := e2etest.NewCluster(t, 3)
 	till, other, away := c.Sites[0], c.Sites[1], c.Sites[2]
 	e2etest.Call(t, "POST", till.URL+e2etest.Sessions, map[string]any{"id": "s"}, http.StatusCreated, nil)

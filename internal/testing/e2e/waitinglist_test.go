@@ -9,8 +9,9 @@ import (
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 )
 
-func TestWaitingListAtACutOffEdge(t *testing.T) {
-	t.Parallel()
+func TestWaitingListAtACutOffEdge(t *testing.T) { e2etest.Virtual(t, testWaitingListAtACutOffEdge) }
+
+func testWaitingListAtACutOffEdge(t *testing.T) {
 	c := e2etest.NewCluster(t, 1)
 	site := c.Sites[0]
 	list := func(node string) (page waiting.Page) {

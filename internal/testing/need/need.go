@@ -37,6 +37,20 @@ func Integrations(t testing.TB) {
 	}
 }
 
+const onlyGoVariable = "CAUSEWAY_ONLY_GO"
+
+// OnlyGo is the entry of the environment with which a plain `make test` runs its tests; see [System].
+const OnlyGo = onlyGoVariable + "=1"
+
+// System says that the test needs more than Go, such as a program or root. In a plain `make test` it fails the test,
+// also on a machine that has the thing, so that `make test` keeps working on a machine that has only Go.
+func System(t testing.TB, what string) {
+	t.Helper()
+	if os.Getenv(onlyGoVariable) != "" {
+		t.Fatalf("needs %s: write `//test:system REASON` on the line before the test's function", what)
+	}
+}
+
 // Missing ends a test because something that can be installed is absent. The remedy says how to get it.
 // A plain run skips the test. A run of the slow suites, or of CI, fails it, so that no test is lost unnoticed.
 func Missing(t testing.TB, what, remedy string) {
@@ -59,6 +73,7 @@ var notFromDebian = map[string]string{"node": "Node 26", "python3": "Python 3.14
 // Tool returns the path of a program, which may also have one of the other names. Without it, the test ends by [Missing].
 func Tool(t testing.TB, name string, others ...string) string {
 	t.Helper()
+	System(t, name)
 	for _, candidate := range append([]string{name}, others...) {
 		if path, err := exec.LookPath(candidate); err == nil {
 			return path
@@ -77,6 +92,7 @@ func Tool(t testing.TB, name string, others ...string) string {
 // been made, the test ends by [Missing].
 func Made(t testing.TB, target string) string {
 	t.Helper()
+	System(t, target)
 	path := filepath.Join(Repository(t), target)
 	if _, err := os.Stat(path); err != nil {
 		Missing(t, target, "run `make "+target+"`")
@@ -87,6 +103,7 @@ func Made(t testing.TB, target string) string {
 // Root ends the test by [Missing] unless it runs as root.
 func Root(t testing.TB) {
 	t.Helper()
+	System(t, "root")
 	if os.Geteuid() != 0 {
 		Missing(t, "root", "run the tests as root")
 	}

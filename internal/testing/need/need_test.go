@@ -2,6 +2,7 @@ package need
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 )
 
@@ -20,6 +21,7 @@ func (r *recorded) Fatalf(f string, args ...any) {
 
 func TestOnlyAPlainRunSkipsForAMissingTool(t *testing.T) {
 	t.Setenv("PATH", t.TempDir())
+	t.Setenv(onlyGoVariable, "")
 	ends := map[string]string{"UNRELATED": "skip", "CAUSEWAY_FULL": "fail", "CAUSEWAY_INTEGRATIONS": "fail", "CAUSEWAY_REQUIRE_TOOLS": "fail"}
 	for variable, end := range ends {
 		for other := range ends {
@@ -31,5 +33,14 @@ func TestOnlyAPlainRunSkipsForAMissingTool(t *testing.T) {
 		if want := end + " needs node: install Node 26"; len(r.ends) == 0 || r.ends[0] != want {
 			t.Errorf("%s=1: %q, want %q", variable, r.ends, want)
 		}
+	}
+}
+
+func TestARunWithOnlyGoRefusesAnInstalledTool(t *testing.T) {
+	t.Setenv(onlyGoVariable, "1")
+	r := &recorded{TB: t}
+	Tool(r, "go")
+	if len(r.ends) == 0 || !strings.HasPrefix(r.ends[0], "fail needs go: write `//test:system") {
+		t.Errorf("the test ends with %q, want a failure that names the marker", r.ends)
 	}
 }

@@ -23,6 +23,7 @@ const CoreTimeout = 15 * time.Second
 // Binary returns the path of the causeway program: the one that CAUSEWAY_BINARY names, or else a new build.
 func Binary(t testing.TB) string {
 	t.Helper()
+	need.System(t, "the causeway program")
 	path, err := launch.BinaryForTests(t.Context(), need.Repository(t), t.TempDir())
 	if err != nil {
 		t.Fatal(err)

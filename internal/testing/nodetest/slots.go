@@ -38,6 +38,12 @@ func AwaitSlot(t testing.TB) {
 	machineSlots.await(t)
 }
 
+// WaiveSlot lets a test start clusters without a slot. It is for a test in virtual time, which no load can disturb.
+func WaiveSlot(t testing.TB) {
+	machineSlots.holders.Store(t.Name(), true)
+	t.Cleanup(func() { machineSlots.holders.Delete(t.Name()) })
+}
+
 // Main runs the tests of a package whose tests start nodes, and exits. The package calls it from TestMain.
 //
 // Such tests mostly wait for elections and timers. With Go's default of one test for each core, a package would take

@@ -97,7 +97,7 @@ func (p *pipe) write() {
 			return
 		}
 	}
-	if tc, ok := p.to.(*net.TCPConn); ok {
+	if tc, ok := p.to.(interface{ CloseWrite() error }); ok {
 		_ = tc.CloseWrite() // an error says that it is closed already
 	}
 }

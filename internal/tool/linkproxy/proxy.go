@@ -8,6 +8,8 @@ import (
 	"net"
 	"sync"
 	"time"
+
+	"github.com/causeway-sync/causeway/internal/network"
 )
 
 const (
@@ -114,8 +116,7 @@ func (p *Proxy) Listen(ctx context.Context) error {
 	if p.listener != nil {
 		return nil
 	}
-	var lc net.ListenConfig
-	l, err := lc.Listen(ctx, "tcp", p.listenAddr)
+	l, err := network.Listen(ctx, p.listenAddr)
 	if err != nil {
 		return fmt.Errorf("proxy to %s: %w", p.targetAddr, err)
 	}
@@ -238,7 +239,7 @@ func (p *Proxy) serve(ctx context.Context, client net.Conn) {
 	stop := context.AfterFunc(ctx, c.reset)
 	defer stop()
 	d := net.Dialer{Timeout: dialTimeout}
-	target, err := d.DialContext(ctx, "tcp", p.targetAddr)
+	target, err := network.Dial(ctx, &d, p.targetAddr)
 	if err != nil || !c.setTarget(target) {
 		c.reset() // whoever dialled sees a reset, as from a dead target
 		return

@@ -24,7 +24,7 @@ func (c *Cluster) FinishErasure(t testing.TB, path string) (report service.Erasu
 			if n.State != "pending" {
 				continue
 			}
-			if err := admins[n.Node].Do(t.Context(), client.Call{Method: "POST", Path: "/v1/store/compact"}, nil); err != nil {
+			if err := admins[n.Node].Do(Context(t), client.Call{Method: "POST", Path: "/v1/store/compact"}, nil); err != nil {
 				t.Logf("compaction at %s: %v", n.Node, err)
 			}
 		}

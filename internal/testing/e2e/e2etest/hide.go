@@ -63,7 +63,7 @@ func LackingNode(t *testing.T) (node string, arrive func()) {
 func ServesAroundMissingValues(t *testing.T, agent func(ctx context.Context, node string) error) {
 	t.Helper()
 	node, arrive := LackingNode(t)
-	ctx, stop := context.WithCancel(t.Context())
+	ctx, stop := context.WithCancel(Context(t))
 	var running sync.WaitGroup
 	defer running.Wait()
 	defer stop()

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"io"
 	"net/http"
-	"net/http/httptest"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -33,9 +32,7 @@ type ModelServer struct {
 // NewModelServer runs a model server until the test ends.
 func NewModelServer(t testing.TB) *ModelServer {
 	s := new(ModelServer)
-	server := httptest.NewServer(s)
-	t.Cleanup(server.Close)
-	s.URL = server.URL + "/v1"
+	s.URL = Serve(t, s) + "/v1"
 	return s
 }
 

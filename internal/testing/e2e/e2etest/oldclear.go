@@ -15,16 +15,14 @@ import (
 // Clear clears the named session of the space default at an edge.
 type Clear func(site *Site, name string)
 
-// InBothWays runs a test with clearings in place, and with clearings that an edge wrote before its upgrade.
+// InBothWays runs a test in virtual time with clearings in place, and with clearings that an edge wrote before its upgrade.
 func InBothWays(t *testing.T, edges int, test func(t *testing.T, c *Cluster, clearAt Clear)) {
-	t.Run("in place", func(t *testing.T) {
-		t.Parallel()
+	RunVirtual(t, "in place", func(t *testing.T) {
 		test(t, NewCluster(t, edges), func(site *Site, name string) {
 			Call(t, "POST", site.URL+Sessions+"/"+name+"/clear", nil, 200, nil)
 		})
 	})
-	t.Run("next session", func(t *testing.T) {
-		t.Parallel()
+	RunVirtual(t, "next session", func(t *testing.T) {
 		c := NewCluster(t, edges)
 		test(t, c, c.clearTheOldWay)
 	})

@@ -32,6 +32,7 @@ type Process struct {
 // NewProcess prepares a node, which Start starts. It is killed when the test ends.
 func NewProcess(t testing.TB, cfg NodeConfig) *Process {
 	t.Helper()
+	need.System(t, "a node in a process")
 	p := &Process{t: t, Config: cfg, log: nodetest.File(t, cfg.Node)}
 	t.Cleanup(func() {
 		if run := p.running(); run != nil && t.Failed() {
@@ -80,7 +81,7 @@ func (p *Process) Start() {
 	})
 }
 
-// todaysNode returns the shipped binary if `make test` has built it. Otherwise, and in a full run, the test binary is
+// todaysNode returns the shipped binary if make has built it. Otherwise, and in a full run, the test binary is
 // the node (see [Main]), so that the race detector watches the node too.
 func todaysNode() string {
 	if shipped := os.Getenv("CAUSEWAY_BINARY"); shipped != "" && !need.IsFull() {

@@ -2,7 +2,6 @@ package e2etest
 
 import (
 	"fmt"
-	"net"
 	"testing"
 
 	"github.com/causeway-sync/causeway/edge"
@@ -32,7 +31,7 @@ func NewRedis(t testing.TB, edges int, changes ...func(*edge.Config)) (*Cluster,
 	}
 	for _, address := range addresses { // an edge opens this port after it has started
 		Await(t, "the Redis port to open", func() bool {
-			conn, err := net.Dial("tcp", address)
+			conn, err := Dial(address)
 			return err == nil && conn.Close() == nil
 		})
 	}

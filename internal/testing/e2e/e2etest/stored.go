@@ -36,7 +36,7 @@ func Admin(t testing.TB, node, dir string) *client.Client {
 // Backup writes what open gives, such as [client.Client.Backup], into a file, and returns its name.
 func Backup(t testing.TB, open func(context.Context) (io.ReadCloser, error)) string {
 	t.Helper()
-	stream, err := open(t.Context())
+	stream, err := open(Context(t))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -64,7 +64,7 @@ func Attach(t testing.TB, node, session, content string) (id string) {
 	if status, code := Try(t, node+Sessions, map[string]any{"id": session}, nil); status >= 300 && code != "session_exists" {
 		t.Fatalf("open %s: %d %s", session, status, code)
 	}
-	file, err := Admin(t, node, t.TempDir()).Session("default", session).PutFile(t.Context(), strings.NewReader(content))
+	file, err := Admin(t, node, t.TempDir()).Session("default", session).PutFile(Context(t), strings.NewReader(content))
 	if err != nil {
 		t.Fatal(err)
 	}

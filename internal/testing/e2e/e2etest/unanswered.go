@@ -17,7 +17,7 @@ type ServingAgent func(ctx context.Context, node string, maxAge time.Duration) e
 
 // MarksUnanswered checks that an agent marks and lists what it cannot answer, and tries again when staff ask.
 func MarksUnanswered(t *testing.T, agent ServingAgent) {
-	node, ctx := NewCluster(t, 0).CoreURL, t.Context()
+	node, ctx := NewCluster(t, 0).CoreURL, Context(t)
 	stop := agent.start(t, node, time.Hour)
 	failed, forgotten, replied := newCustomer(t, node, "failed"), newCustomer(t, node, "forgotten"), newCustomer(t, node, "replied")
 	failed.ask("silent")
@@ -62,7 +62,7 @@ func MarksUnanswered(t *testing.T, agent ServingAgent) {
 }
 
 func (agent ServingAgent) start(t *testing.T, node string, maxAge time.Duration) (stop func()) {
-	ctx, cancel := context.WithCancel(t.Context())
+	ctx, cancel := context.WithCancel(Context(t))
 	var running sync.WaitGroup
 	running.Go(func() {
 		if err := agent(ctx, node, maxAge); ctx.Err() == nil {
@@ -86,7 +86,7 @@ func newCustomer(t *testing.T, node, id string) servedCustomer {
 		t.Fatal(err)
 	}
 	c := servedCustomer{api.Session("default", id), t, node + Sessions + "/" + id}
-	c.must(c.Open(t.Context(), client.Opening{}))
+	c.must(c.Open(Context(t), client.Opening{}))
 	return c
 }
 
@@ -98,7 +98,7 @@ func (c servedCustomer) must(_ any, err error) {
 }
 
 func (c servedCustomer) ask(id string) {
-	c.must(c.Append(c.t.Context(), client.Draft{ID: id, Role: "user", Text: "Hello?"}))
+	c.must(c.Append(Context(c.t), client.Draft{ID: id, Role: "user", Text: "Hello?"}))
 }
 
 func (c servedCustomer) askAt(id string, at time.Time) {
@@ -108,8 +108,8 @@ func (c servedCustomer) askAt(id string, at time.Time) {
 
 // mend lets the handler succeed, and asks for a retry.
 func (c servedCustomer) mend() {
-	c.must(c.Label(c.t.Context(), map[string]string{"mended": "yes"}))
-	c.must(c.AskAgain(c.t.Context()))
+	c.must(c.Label(Context(c.t), map[string]string{"mended": "yes"}))
+	c.must(c.AskAgain(Context(c.t)))
 }
 
 func (c servedCustomer) answered() {
@@ -122,7 +122,7 @@ func (c servedCustomer) answered() {
 func (c servedCustomer) shows(want string) {
 	c.t.Helper()
 	Await(c.t, c.ID+" shows ["+want+"]", func() bool {
-		d, err := c.Document(c.t.Context())
+		d, err := c.Document(Context(c.t))
 		c.must(d, err)
 		got := slices.DeleteFunc([]string{"failed", "handoff"}, func(reason string) bool { return d.Labels["waiting."+reason] != "yes" })
 		for _, u := range client.Unanswered(d) {

@@ -107,6 +107,7 @@ const (
 	listTool  = `{"jsonrpc": "2.0", "id": 1, "method": "tools/call", "params": {"name": "find_sessions", "arguments": {"space": "default"}}}`
 )
 
+//test:system needs root, and real sockets
 func TestOnlyAdmittedAccountsNeedNoToken(t *testing.T) {
 	need.Root(t)
 	for _, mode := range []string{"plain", "founded", "insecure"} {
@@ -175,6 +176,8 @@ func (a account) isRefused(cfg core.Config) {
 }
 
 // A route to a core node would give all that its clients send.
+//
+//test:system needs root, and real sockets
 func TestOnlyAdmittedAccountsConnectAsCoreNodes(t *testing.T) {
 	need.Root(t)
 	cfg := core.DefaultConfig()

@@ -1,8 +1,0 @@
-//go:build soak
-
-package follow
-
-import "testing"
-
-// TestSoakRoam: 200 turns at five edges, with links flapping.
-func TestSoakRoam(t *testing.T) { roam(t, 200, 7) }
