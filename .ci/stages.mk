@@ -180,7 +180,7 @@ bench: build integrations/python/.venv internal/tool/bench/.venv
 	$(SHIPPED) $(GO) build -o bin/nats-server github.com/nats-io/nats-server/v2
 	bin/bench -binary $(BIN) -nats-server bin/nats-server -litellm internal/tool/bench/.venv/bin/litellm $(ARGS)
 
-SOAK ?= ./internal/cluster/gossip ./internal/store ./internal/testing/e2e/... ./sim/live ./cmd/causeway
+SOAK ?= ./internal/cluster/gossip ./internal/store ./internal/testing/e2e ./sim/live ./cmd/causeway
 # Without RAPID_SEED, the first seed comes from the clock, so that each run explores seeds that no other had. It is printed first.
 FIRST_SEED = $${RAPID_SEED:-$$(date +%s)}000
 # sim: 2,000 clusters under random faults, in virtual time, from a fresh seed on (ARGS='--seeds 10000 --first-seed 1').

@@ -64,6 +64,8 @@ func firstAnswer(t *testing.T, a source.Asker, ntp string) clocksync.Sample {
 }
 
 // TestChronyd asks a real chronyd, by NTP and by its command port.
+//
+//test:system runs chronyd
 func TestChronyd(t *testing.T) {
 	t.Parallel()
 	ntp, command := chronyd(t, "local stratum 3")
@@ -78,6 +80,8 @@ func TestChronyd(t *testing.T) {
 
 // TestChronydCorrects asks a real chronyd that may not set the system clock, whose server is
 // seconds ahead: the time that it tells is that of the server.
+//
+//test:system runs chronyd
 func TestChronydCorrects(t *testing.T) {
 	t.Parallel()
 	server := &ntptest.Server{Lie: 10 * time.Second}
@@ -95,6 +99,8 @@ func TestChronydCorrects(t *testing.T) {
 // TestChronyds asks three real chronyds beside a server that lies by 300 ms. (A
 // chronyd that may not set the system clock serves it as it is, whomever it
 // believes, so none can be made to lie.)
+//
+//test:system runs chronyd
 func TestChronyds(t *testing.T) {
 	t.Parallel()
 	var addresses []string

@@ -217,6 +217,8 @@ func TestHTTP2Stop(t *testing.T) {
 }
 
 // TestBrowserFollowsManySessions: Chromium holds many event streams at once, and beside them makes a call and opens a WebSocket.
+//
+//test:system runs Chromium
 func TestBrowserFollowsManySessions(t *testing.T) {
 	t.Parallel()
 	s := serveSecured(t)

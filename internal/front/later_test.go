@@ -19,6 +19,8 @@ import (
 
 // TestListenLater runs itself in a network namespace of its own, where it may take
 // addresses away and give them back.
+//
+//test:system needs a network namespace
 func TestListenLater(t *testing.T) {
 	if os.Getenv("CAUSEWAY_OWN_NET") == "1" {
 		listenLater(t)

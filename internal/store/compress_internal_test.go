@@ -97,6 +97,8 @@ func TestHuffmanFormat(t *testing.T) {
 }
 
 // The judge searches a node's files for erased text with a decoder of its own. If that fails, it finds nothing.
+//
+//test:system runs Python
 func TestJudgeReadsCompressedValues(t *testing.T) {
 	t.Parallel()
 	root, python := need.Repository(t), need.Tool(t, "python3")

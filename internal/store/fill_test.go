@@ -95,6 +95,8 @@ func TestFillInDisorder(t *testing.T) {
 }
 
 // On a disk that is too small the store says so.
+//
+//test:system needs a user namespace
 func TestFillOnFullDisk(t *testing.T) {
 	t.Parallel()
 	dir := storetest.OnSmallDisk(t, "100m")
@@ -109,6 +111,8 @@ func TestFillOnFullDisk(t *testing.T) {
 }
 
 // The same when it is a table that has no room, and not the value log.
+//
+//test:system needs a user namespace
 func TestFillWithoutRoomForTables(t *testing.T) {
 	t.Parallel()
 	dir := storetest.OnSmallDisk(t, "35m")

@@ -73,7 +73,9 @@ func takesAgain(t *testing.T, r *running) {
 
 // Somebody else fills the disk to the last byte, at any moment. The store refuses writes by
 // name, reads go on, nothing acknowledged is lost, and writing resumes by itself.
-func TestFullDisk(t *testing.T) {
+//
+//test:system needs a user namespace
+func TestStoreOnFullDisk(t *testing.T) {
 	t.Parallel()
 	dir := storetest.OnSmallDisk(t, "150m")
 	if dir == "" {
@@ -103,6 +105,8 @@ func TestFullDisk(t *testing.T) {
 }
 
 // A disk without inodes refuses new files, not bytes.
+//
+//test:system needs a user namespace
 func TestNoInodes(t *testing.T) {
 	t.Parallel()
 	dir := storetest.OnSmallDisk(t, "300m,nr_inodes=60")
@@ -153,6 +157,8 @@ func TestNoInodes(t *testing.T) {
 
 // Close returns in time on a full disk, and the store ends when there is room again. Opening a store on a full disk is
 // refused with the reason, and does no harm.
+//
+//test:system needs a user namespace
 func TestOpenOnFullDisk(t *testing.T) {
 	t.Parallel()
 	dir := storetest.OnSmallDisk(t, "100m")
@@ -193,6 +199,8 @@ func TestOpenOnFullDisk(t *testing.T) {
 
 // Where the process gets few descriptors, a store opens or says so: it never counts as damaged,
 // and holds what it held.
+//
+//test:system needs a user namespace
 func TestFewDescriptors(t *testing.T) {
 	t.Parallel()
 	dir := storetest.Apart(t, 1000)
@@ -236,6 +244,8 @@ func TestFewDescriptors(t *testing.T) {
 }
 
 // A file that may not be read is not damaged.
+//
+//test:system needs a user namespace
 func TestForbiddenFiles(t *testing.T) {
 	t.Parallel()
 	if storetest.Apart(t, 1000) == "" {

@@ -9,8 +9,10 @@ import (
 	"github.com/causeway-sync/causeway/internal/testing/browsertest"
 )
 
-// TestPage opens /docs as on a phone: it fits, the search leaves what was looked for, and links open what they lead to.
-func TestPage(t *testing.T) {
+// TestPageInBrowser opens /docs as on a phone: it fits, the search leaves what was looked for, and links open what they lead to.
+//
+//test:system runs Chromium
+func TestPageInBrowser(t *testing.T) {
 	t.Parallel()
 	s := httptest.NewServer(httpapi.Handler(&httpapitest.Service{}, nil))
 	defer s.Close()

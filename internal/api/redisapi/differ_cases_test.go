@@ -35,6 +35,8 @@ func agree(ours, theirs side, words ...string) {
 }
 
 // TestDetailsLikeRedis has what drawn commands do not reach.
+//
+//test:system runs redis-server
 func TestDetailsLikeRedis(t *testing.T) {
 	t.Parallel()
 	ours, theirs := peers(t)
@@ -64,6 +66,8 @@ func TestDetailsLikeRedis(t *testing.T) {
 }
 
 // Both forms of a HyperLogLog give the estimates of Redis, and each server reads the other's.
+//
+//test:system runs redis-server
 func TestHyperLogLogsLikeRedis(t *testing.T) {
 	t.Parallel()
 	ours, theirs := peers(t)
@@ -81,6 +85,8 @@ func TestHyperLogLogsLikeRedis(t *testing.T) {
 }
 
 // Each server restores what the other has dumped, in every encoding that Redis chooses.
+//
+//test:system runs redis-server
 func TestDumpsLikeRedis(t *testing.T) {
 	t.Parallel()
 	ours, theirs := peers(t)
@@ -130,6 +136,8 @@ func TestLongIntegerReply(t *testing.T) {
 
 // TestDocumentedCommands holds the table of the manual against the commands that are served. Redis says to
 // which group each belongs. UPDATE=1 writes the table anew.
+//
+//test:system runs redis-server
 func TestDocumentedCommands(t *testing.T) {
 	t.Parallel()
 	const page = "../../../docs/reference/redis.md"

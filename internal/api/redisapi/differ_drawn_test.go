@@ -178,6 +178,8 @@ func TestEveryCommandIsCompared(t *testing.T) {
 }
 
 // TestLikeRedis: drawn commands, transactions and deadlines give the replies that Redis gives, and leave the same keys.
+//
+//test:system runs redis-server
 func TestLikeRedis(t *testing.T) {
 	t.Parallel()
 	real, all := side{dialUnix(t, redis(t)), time.Now}, drawnForms()

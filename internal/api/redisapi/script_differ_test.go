@@ -17,6 +17,7 @@ func scriptPeers(t *testing.T) (ours, theirs *client) {
 	return run(t, &Server{scriptTime: time.Hour})("all"), dialUnix(t, redis(t))
 }
 
+//test:system runs redis-server
 func TestScriptsLikeRedis(t *testing.T) {
 	t.Parallel()
 	ours, theirs := scriptPeers(t)
@@ -40,6 +41,7 @@ func TestScriptsLikeRedis(t *testing.T) {
 	}
 }
 
+//test:system runs redis-server
 func TestScriptCommandsLikeRedis(t *testing.T) {
 	t.Parallel()
 	ours, theirs := scriptPeers(t)
@@ -62,6 +64,8 @@ func TestScriptCommandsLikeRedis(t *testing.T) {
 }
 
 // The pattern matcher is our own, so it is compared on drawn patterns too.
+//
+//test:system runs redis-server
 func TestScriptPatternsLikeRedis(t *testing.T) {
 	t.Parallel()
 	ours, theirs := scriptPeers(t)

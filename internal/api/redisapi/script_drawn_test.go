@@ -132,6 +132,8 @@ func drawLua(rng *rand.Rand, text string, at luaPlace) string {
 
 // TestDrawnScriptsLikeRedis compares random programs with redis-server. Each program has its own seed.
 // CAUSEWAY_LUA_PROGRAMS sets the number of programs, and RAPID_SEED the first seed.
+//
+//test:system runs redis-server
 func TestDrawnScriptsLikeRedis(t *testing.T) {
 	t.Parallel()
 	count, err := strconv.ParseUint(cmp.Or(os.Getenv("CAUSEWAY_LUA_PROGRAMS"), "500"), 10, 64)

@@ -59,6 +59,7 @@ func wantCaller(t *testing.T, what string, conn net.Conn, id int) {
 	}
 }
 
+//test:system needs root
 func TestIdentifyNamesTheOwner(t *testing.T) {
 	var multipath net.Dialer
 	multipath.SetMultipathTCP(true)
@@ -80,6 +81,8 @@ func TestIdentifyNamesTheOwner(t *testing.T) {
 }
 
 // Java connects to an IPv4 address with an IPv6 socket.
+//
+//test:system needs root
 func TestIdentifyMappedAddress(t *testing.T) {
 	l := listen(t, "127.0.0.1:0")
 	var fd int
@@ -93,6 +96,8 @@ func TestIdentifyMappedAddress(t *testing.T) {
 }
 
 // A request can outlive its socket. The kernel's answer then names root, or whoever has the port by now.
+//
+//test:system needs root
 func TestIdentifyRefusesClosedSockets(t *testing.T) {
 	for name, end := range map[string]func(l net.Listener, client *net.TCPConn){
 		"closed": func(_ net.Listener, client *net.TCPConn) { must(t, client.Close()) },
@@ -130,6 +135,8 @@ func reset(t *testing.T, conn *net.TCPConn) {
 }
 
 // In a user namespace every account from outside looks like nobody. A node that runs as nobody must not admit them.
+//
+//test:system needs root
 func TestIdentifyRefusesUnmappedAccounts(t *testing.T) {
 	if os.Getenv("CAUSEWAY_TEST_INSIDE") != "" {
 		for fd, admitted := range map[uintptr]bool{3: false, 4: true} {

@@ -173,6 +173,8 @@ func eachVault(t *testing.T, test func(*testing.T, *server)) {
 }
 
 // TestVault reads fields, also after the token was revoked, and while Vault is sealed says that this passes.
+//
+//test:system runs Vault
 func TestVault(t *testing.T) {
 	eachVault(t, func(t *testing.T, s *server) {
 		r := open(t, s.prepare(t, ""), t.TempDir())
@@ -206,6 +208,8 @@ func TestVault(t *testing.T) {
 
 // TestWrapped: a wrapped secret id is opened once, also over a restart. One that somebody else has
 // opened is refused, and so is one that Vault does not know.
+//
+//test:system runs Vault
 func TestWrapped(t *testing.T) {
 	eachVault(t, func(t *testing.T, s *server) {
 		c, data := s.prepare(t, "60s"), t.TempDir()
@@ -231,6 +235,8 @@ func TestWrapped(t *testing.T) {
 }
 
 // TestTransit founds a cluster whose root key stays in Vault, and signs with it after it was rotated.
+//
+//test:system runs Vault
 func TestTransit(t *testing.T) {
 	eachVault(t, func(t *testing.T, s *server) {
 		r := open(t, s.prepare(t, ""), t.TempDir())
@@ -325,6 +331,8 @@ func readsAndSigns(t *testing.T, c secret.VaultConfig) {
 }
 
 // TestMounts: the AppRole method and the transit engine may be mounted anywhere.
+//
+//test:system runs Vault
 func TestMounts(t *testing.T) {
 	eachVault(t, func(t *testing.T, s *server) {
 		s.approle, s.transit = "machines/shop", "signing"

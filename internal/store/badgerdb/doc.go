@@ -26,7 +26,7 @@
 //     process with SIGBUS. It does not sync the directory for each new file, so a power cut can take the file. It also
 //     drops the error of a compaction that cannot make a table. The hook allocates the blocks, syncs the directory, and
 //     waits while there is no room. While Badger is being opened the hook panics instead, because Badger would hang over
-//     an error. Tests: TestNamesOfNewFilesAreSynced, store.TestFullDisk, store.TestNoInodes, store.TestOpenOnFullDisk.
+//     an error. Tests: TestNamesOfNewFilesAreSynced, store.TestStoreOnFullDisk, store.TestNoInodes, store.TestOpenOnFullDisk.
 //
 //  3. Errors that are only logged (badger.go). Badger logs a failed sync, flush or compaction and goes on. The logger
 //     recognises these messages and stops the store's writes. Tests: TestBadgerSourceHasWhatWeRelyOn, store.TestFailedCommit.

@@ -15,6 +15,7 @@ type recorder struct {
 
 func (r recorder) Errorf(format string, args ...any) { fmt.Fprintf(r.errors, format+"\n", args...) }
 
+//test:system runs Chromium
 func TestUncaughtErrorsFailTheTest(t *testing.T) {
 	t.Parallel()
 	Path(t)

@@ -19,13 +19,20 @@ type testPackage struct {
 	path   string   // relative to the module
 	raced  []string // the names of its tests without the marker //test:norace
 	norace []string // the names of its tests with that marker
-	slow   int      // how many of all these begin with need.Full or need.Integrations
+	system []string // those of all these that have the marker //test:system
+	slow   []string // those that begin with need.Full or need.Integrations
 
 	integrations []string // the names of the tests that begin with need.Integrations
 	runsPrograms bool     // the package or its tests import os/exec
 }
 
-func (p testPackage) allSlow() bool { return p.slow > 0 && p.slow == len(p.raced)+len(p.norace) }
+func (p testPackage) tests() []string { return slices.Concat(p.raced, p.norace) }
+
+// hasOnly reports whether the package has tests, and all of them are among the named ones.
+func (p testPackage) hasOnly(names []string) bool {
+	tests := p.tests()
+	return len(tests) > 0 && !slices.ContainsFunc(tests, func(test string) bool { return !slices.Contains(names, test) })
+}
 
 // list returns the packages that match the patterns, or all, and that have tests.
 func list(patterns []string) ([]testPackage, error) {
@@ -70,21 +77,25 @@ func list(patterns []string) ([]testPackage, error) {
 	return packages, nil
 }
 
-// testFunc matches the start of a test. The marker is on the line before, where gofmt puts it.
-var testFunc = regexp.MustCompile(`(?m)^(//test:norace\b.*\n)?func ((?:Test|Fuzz|Example)\w*)\(`)
+// testFunc matches the start of a test. Its markers are on the lines before, where gofmt puts them.
+var testFunc = regexp.MustCompile(`(?m)^((?://test:.*\n)*)func ((?:Test|Fuzz|Example)\w*)\(`)
 
 // slowStart matches the start of a test that a plain run skips at once.
 var slowStart = regexp.MustCompile(`(?m)^func (Test\w*).*\n(?:\tt\.Parallel\(\)\n)?\tneed\.(Full|Integrations)\(t\)`)
 
 func (p *testPackage) addTests(source string) {
 	for _, match := range slowStart.FindAllStringSubmatch(source, -1) {
-		p.slow++
+		p.slow = append(p.slow, match[1])
 		if match[2] == "Integrations" {
 			p.integrations = append(p.integrations, match[1])
 		}
 	}
 	for _, match := range testFunc.FindAllStringSubmatch(source, -1) {
-		if marker, name := match[1], match[2]; marker != "" {
+		markers, name := match[1], match[2]
+		if strings.Contains(markers, "//test:system") {
+			p.system = append(p.system, name)
+		}
+		if strings.Contains(markers, "//test:norace") {
 			p.norace = append(p.norace, name)
 		} else if name != "TestMain" {
 			p.raced = append(p.raced, name)

@@ -1,7 +1,8 @@
-// Runner is the program behind `make test`, `make race`, `make stress` and `make integrations`. It divides the tests among a few
-// calls of `go test`, so that each test runs once, and ends with a summary: the slowest tests, the tests that did not run, and the failures.
+// Runner is the program behind `make test`, `make test-system`, `make race`, `make stress` and `make integrations`.
+// It divides the tests among a few calls of `go test`, so that each test runs once. It ends with a summary: the slowest
+// tests, the tests that did not run, and the failures.
 //
-//	[CAUSEWAY_FULL=1] runner [-stress ROUNDS | -race | -integrations | -run REGEXP] [PACKAGE...]
+//	[CAUSEWAY_FULL=1] runner [-system | -stress ROUNDS | -race | -integrations | -run REGEXP] [PACKAGE...]
 package main
 
 import (
@@ -19,6 +20,7 @@ import (
 
 func main() {
 	o := options{full: need.IsFull()}
+	flag.BoolVar(&o.system, "system", false, "run only the system tests, which a plain run leaves out")
 	flag.IntVar(&o.stress, "stress", 0, "run the packages that start clusters this many times, beside a busy core")
 	flag.BoolVar(&o.race, "race", false, "run only the race detector, for the packages without clusters and for one cluster")
 	flag.BoolVar(&o.integrations, "integrations", false, "run only the tests with large programs of other projects")
@@ -66,17 +68,17 @@ func keepCoreBusy(ctx context.Context) {
 	}
 }
 
-// runPasses runs the foreground passes one after the other, and the background passes beside them.
+// runPasses runs the foreground passes one after the other, and the other passes beside them.
 func runPasses(passes []pass, r *report) error {
 	errs := make([]error, len(passes))
 	var wg sync.WaitGroup
 	for i, p := range passes {
-		if p.background {
+		if p.background || p.beside {
 			wg.Go(func() { errs[i] = runPass(p, r) })
 		}
 	}
 	for i, p := range passes {
-		if !p.background {
+		if !p.background && !p.beside {
 			errs[i] = runPass(p, r)
 		}
 	}
@@ -99,7 +101,11 @@ func runPass(p pass, r *report) error {
 	if err := cmd.Start(); err != nil {
 		return err
 	}
-	if err := errors.Join(r.read(p.name, events), cmd.Wait()); err != nil {
+	err = errors.Join(r.read(p.name, events), cmd.Wait())
+	if cmd.ProcessState != nil {
+		r.addProcessorTime(cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime())
+	}
+	if err != nil {
 		return fmt.Errorf("the pass %q failed: %w", p.name, err)
 	}
 	return nil

@@ -32,8 +32,14 @@ var (
 	concurrent = group{"internal/sync/ahead"}
 	// These packages test other programs: Python, JavaScript, a browser, or binaries that were built without the detector.
 	programs = group{"integrations/...", "client/js", "sim/report", "internal/testing/releases/..."}
+	// These packages start clusters in real time, because their parts reach each other only by sockets: the NATS servers
+	// of several core nodes, gossip, brokers and processes.
+	realTime = group{"cmd/causeway", "core", "internal/cluster/bus", "internal/cluster/gossip", "internal/feed",
+		"internal/tool/devcluster", "sim/live", "examples/agent"}
 	// These packages start clusters. `make stress` repeats them, and `make race` leaves them out.
-	clusters = group{"cmd/causeway", "internal/testing/e2e/...", "core", "internal/cluster/bus", "internal/cluster/gossip", "sim/live", "examples/agent"}
+	clusters = slices.Concat(realTime, group{"internal/testing/e2e/..."})
+	// All tests of these packages are system tests, as if each had the marker //test:system.
+	systemPackages = slices.Concat(programs, realTime)
 	// These packages run test suites of other projects that rely on pauses of a few milliseconds. No other test runs beside them.
 	timed = group{"integrations/langgraph"}
 	// These packages have code for 32-bit processes, so their tests also run in one.
@@ -51,13 +57,20 @@ var slowUnderRace = []string{"TestTextThatTakesLongToMerge", "TestListCostIgnore
 const oneClusterPackage, oneClusterTest = "internal/testing/e2e", "TestCutLinkConverges"
 
 type options struct {
+	system       bool // only the system tests
 	full         bool
 	race         bool     // only the race detector, for the packages without clusters and for one cluster
 	integrations bool     // only the tests that begin with need.Integrations
 	run          string   // as for `go test -run`; only without the race detector
 	stress       int      // rounds
-	cache        bool     // Go may reuse the results of the packages that only compute
+	cache        bool     // Go may reuse the results of tests that start no program
 	patterns     []string // empty: everything
+}
+
+// onlyGo reports whether this is a plain `make test`, which leaves the system tests to `make test-system`.
+// A run of named packages, and any other kind of run, includes them.
+func (o options) onlyGo() bool {
+	return !o.system && !o.full && !o.race && !o.integrations && o.run == "" && o.stress == 0 && len(o.patterns) == 0
 }
 
 // pass is one call of `go test`.
@@ -67,6 +80,7 @@ type pass struct {
 	env, flags []string
 	packages   []string
 	background bool   // runs at a low priority, beside the other passes
+	beside     bool   // runs at the usual priority, beside the other passes
 	cached     bool   // Go may reuse results, so the tests run in the order of their files
 	parallel   int    // the tests of a package that run at once; 0: one for each core
 	omitted    string // the reason why the pass does not run; empty if it runs
@@ -93,24 +107,46 @@ func racePass(name string) pass {
 	return pass{name: name, flags: []string{"-race", "-exec=env CGO_ENABLED=0"}, env: []string{"CGO_ENABLED=1", "GORACE=atexit_sleep_ms=0"}}
 }
 
+// waitingPass is for tests that spend much of their time waiting for elections and timers. More tests than cores run at
+// once, within the limit of nodetest.AwaitSlot.
+func waitingPass(name string) pass {
+	cores := runtime.GOMAXPROCS(0)
+	return pass{name: name, parallel: 3 * cores, flags: []string{fmt.Sprint("-p=", cores+2)}}
+}
+
+// slowPass leaves out a package that has only slow tests, because linking it would take longer than most tests do.
+func slowPass(p testPackage) pass {
+	return pass{name: p.path, packages: []string{"./" + p.path}, omitted: need.SlowSuite}
+}
+
+// anyOf returns the pattern for `go test -run` that matches exactly the named tests.
+func anyOf(tests []string) string { return "^(" + strings.Join(tests, "|") + ")$" }
+
 // plan divides the tests of the packages among passes.
 func plan(o options, packages []testPackage) ([]pass, error) {
 	if o.integrations {
 		return planIntegrations(packages), nil
 	}
+	systemTests, err := markedAsSystem(packages)
+	if err != nil {
+		return nil, err
+	}
+	if o.system {
+		return planSystem(packages, systemTests), nil
+	}
 	compute := pass{name: "computing", background: true, env: []string{"GOGC=400"}}
 	cached := compute
 	cached.name, cached.cached = "computing, cacheable", true
-	// Clusters spend much of their time waiting for elections and timers, so more tests than cores run at once, within the
-	// limit of nodetest.AwaitSlot. Under the race detector they compute instead, and would only delay each other's nodes.
-	cores := runtime.GOMAXPROCS(0)
-	plain := pass{name: "plain", parallel: 3 * cores, flags: []string{fmt.Sprint("-p=", cores+2)}}
+	plain, plainCached := waitingPass("plain"), waitingPass("plain, cacheable")
+	plainCached.cached = true
 	race, norace, slow := racePass("race"), pass{name: "norace"}, []pass{}
 	bits32 := pass{name: "32-bit store", env: []string{"GOARCH=386"}, omitted: o.whyNot32Bit()}
 	var raced, marked []string
 	for _, p := range packages {
 		switch {
 		case o.stress > 0 && len(o.patterns) == 0 && !clusters.has(p.path), o.race && clusters.has(p.path):
+			continue
+		case o.onlyGo() && (systemPackages.has(p.path) || p.hasOnly(p.system)):
 			continue
 		case o.run != "":
 			plain.add(p.path)
@@ -120,8 +156,10 @@ func plan(o options, packages []testPackage) ([]pass, error) {
 			} else {
 				compute.add(p.path)
 			}
-		case !o.full && p.allSlow(): // linking it would take longer than most tests do
-			slow = append(slow, pass{name: p.path, packages: []string{"./" + p.path}, omitted: need.SlowSuite})
+		case !o.full && p.hasOnly(p.slow):
+			slow = append(slow, slowPass(p))
+		case o.onlyGo() && o.cache && !p.runsPrograms:
+			plainCached.add(p.path)
 		case programs.has(p.path) || !o.full && !o.race:
 			plain.add(p.path)
 		default:
@@ -143,10 +181,13 @@ func plan(o options, packages []testPackage) ([]pass, error) {
 	if o.race {
 		marked = append(marked, slowUnderRace...)
 	}
-	names := "^(" + strings.Join(marked, "|") + ")$"
+	names := anyOf(marked)
 	race.flags, norace.flags = append(race.flags, "-skip="+names), []string{"-run=" + names}
 
-	passes := append([]pass{compute, cached, race, plain, norace, bits32}, slow...)
+	passes := append([]pass{compute, cached, race, plain, plainCached, norace, bits32}, slow...)
+	if o.onlyGo() {
+		passes = withoutSystemTests(passes, systemTests)
+	}
 	switch {
 	case o.run != "":
 		plain.flags = append(plain.flags, "-run="+o.run)
@@ -179,7 +220,7 @@ func planIntegrations(packages []testPackage) []pass {
 			names = append(names, p.integrations...)
 		}
 	}
-	together.flags = []string{"-run=^(" + strings.Join(names, "|") + ")$"}
+	together.flags = []string{"-run=" + anyOf(names)}
 	return slices.DeleteFunc([]pass{alone, together}, pass.isEmpty)
 }
 

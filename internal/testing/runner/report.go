@@ -39,6 +39,8 @@ type report struct {
 	skipped map[string][]string // the tests, by reason
 	failed  []string
 	causes  []string // of the failed tests
+
+	processorTime time.Duration // of compiling, linking and running
 }
 
 func newReport(out io.Writer) *report {
@@ -158,6 +160,13 @@ func (r *report) omit(pass, reason string) {
 	r.skipped[reason] = append(r.skipped[reason], pass+" (all tests)")
 }
 
+// addProcessorTime counts what a pass has used.
+func (r *report) addProcessorTime(used time.Duration) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.processorTime += used
+}
+
 // summarize prints the summary. All passes must have ended.
 func (r *report) summarize(took time.Duration) {
 	slowest := slices.SortedFunc(maps.Keys(r.seconds), func(a, b string) int { return cmp.Compare(r.seconds[b], r.seconds[a]) })
@@ -174,7 +183,8 @@ func (r *report) summarize(took time.Duration) {
 		fmt.Fprint(r.out, "\n", cause)
 	}
 	r.printList("FAILED", r.failed)
-	fmt.Fprintf(r.out, "\nThe tests took %v.\n%d passed, %d failed, %d skipped\n", took.Round(time.Second), r.passed, len(r.failed), skipped)
+	fmt.Fprintf(r.out, "\nThe tests took %v, and %.0f processor seconds.\n", took.Round(time.Second), r.processorTime.Seconds())
+	fmt.Fprintf(r.out, "%d passed, %d failed, %d skipped\n", r.passed, len(r.failed), skipped)
 }
 
 func (r *report) printList(title string, tests []string) {

@@ -4,6 +4,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 )
 
@@ -12,10 +13,21 @@ func (p pass) runs(path, test string) bool {
 	runs := slices.Contains(p.packages, "./"+path) && p.omitted == ""
 	for _, flag := range p.flags {
 		if name, pattern, _ := strings.Cut(flag, "="); runs && (name == "-run" || name == "-skip") {
-			runs = regexp.MustCompile(pattern).MatchString(test) == (name == "-run")
+			runs = compiled(pattern).MatchString(test) == (name == "-run")
 		}
 	}
 	return runs
+}
+
+// compiledPatterns keeps the patterns of the passes, which are long and are matched against thousands of tests.
+var compiledPatterns sync.Map
+
+func compiled(pattern string) *regexp.Regexp {
+	found, known := compiledPatterns.Load(pattern)
+	if !known {
+		found, _ = compiledPatterns.LoadOrStore(pattern, regexp.MustCompile(pattern))
+	}
+	return found.(*regexp.Regexp)
 }
 
 func TestEveryTestOfTheRepositoryRunsOnce(t *testing.T) {
@@ -24,21 +36,31 @@ func TestEveryTestOfTheRepositoryRunsOnce(t *testing.T) {
 	if err != nil || len(packages) == 0 {
 		t.Fatalf("%d packages, %v", len(packages), err)
 	}
-	for _, full := range []bool{false, true} {
-		passes, err := plan(options{full: full, cache: !full}, packages)
-		if err != nil {
-			t.Fatal(err)
+	for name, runs := range map[string][]options{
+		"make test FULL=1":                  {{full: true}},
+		"make test and make test-system":    {{cache: true}, {system: true, cache: true}},
+		"the same two without Go's cache":   {{}, {system: true}},
+		"make test with all packages named": {{patterns: []string{"./..."}}},
+	} {
+		var passes []pass
+		for _, o := range runs {
+			planned, err := plan(o, packages)
+			if err != nil {
+				t.Fatal(err)
+			}
+			passes = append(passes, planned...)
 		}
 		for _, p := range packages {
-			for _, test := range slices.Concat(p.raced, p.norace) {
+			for _, test := range p.tests() {
 				var in []string
 				for _, pass := range passes {
 					if pass.runs(p.path, test) && !slices.Contains(pass.env, "GOARCH=386") {
 						in = append(in, pass.name)
 					}
 				}
-				if len(in) != 1 && (full || !p.allSlow()) {
-					t.Errorf("full=%v: %s %s runs in the passes %v", full, p.path, test, in)
+				leftToFullRun := len(in) == 0 && !runs[0].full && slices.Contains(p.slow, test)
+				if len(in) != 1 && !leftToFullRun {
+					t.Errorf("%s: %s %s runs in the passes %v", name, p.path, test, in)
 				}
 			}
 		}
@@ -50,14 +72,20 @@ func TestEveryTestOfTheRepositoryRunsOnce(t *testing.T) {
 	}
 }
 
-func TestOnlyComputingPackagesAreCached(t *testing.T) {
+func TestOnlyTestsThatStartNoProgramAreCached(t *testing.T) {
 	t.Parallel()
-	packages, err := list([]string{module + "vclock", module + "sim/mistakes", module + "internal/sync/ahead", module + "core"})
-	if err != nil {
-		t.Fatal(err)
-	}
-	for cache, want := range map[bool][]string{true: {"./vclock"}, false: nil} {
-		passes, err := plan(options{cache: cache}, packages)
+	packages := []testPackage{{path: "vclock"}, {path: "sim/mistakes", runsPrograms: true}, {path: "internal/node"},
+		{path: "internal/store", runsPrograms: true}, {path: "core"}}
+	for _, c := range []struct {
+		options options
+		want    []string
+	}{
+		{options{cache: true}, []string{"./vclock", "./internal/node"}},
+		{options{cache: true, patterns: []string{"./..."}}, []string{"./vclock"}}, // this run includes system tests
+		{options{cache: true, system: true}, nil},
+		{options{}, nil},
+	} {
+		passes, err := plan(c.options, packages)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -67,8 +95,37 @@ func TestOnlyComputingPackagesAreCached(t *testing.T) {
 				got = append(got, p.packages...)
 			}
 		}
+		if !slices.Equal(got, c.want) {
+			t.Errorf("%+v: Go may cache %v, want %v", c.options, got, c.want)
+		}
+	}
+}
+
+func TestSystemTestsAreLeftToTheirStage(t *testing.T) {
+	t.Parallel()
+	mixed, marked, whole := testPackage{path: "mixed"}, testPackage{path: "marked"}, testPackage{path: "core"}
+	mixed.addTests("func TestPlain(t *testing.T) {}\n//test:system Node\n//test:norace large\nfunc TestNode(t *testing.T) {}\n")
+	marked.addTests("//test:system root\nfunc TestRoot(t *testing.T) {}\n")
+	whole.addTests("func TestCore(t *testing.T) {}\n")
+	packages := []testPackage{mixed, marked, whole}
+	for system, want := range map[bool][]string{false: {"TestPlain"}, true: {"TestNode", "TestRoot", "TestCore"}} {
+		passes, err := plan(options{system: system}, packages)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var got []string
+		for _, p := range packages {
+			for _, test := range p.tests() {
+				if slices.ContainsFunc(passes, func(in pass) bool { return in.runs(p.path, test) }) {
+					got = append(got, test)
+				}
+			}
+		}
 		if !slices.Equal(got, want) {
-			t.Errorf("cache=%v: Go may cache %v, want %v", cache, got, want)
+			t.Errorf("system=%v: the tests %v run, want %v", system, got, want)
+		}
+		if !system && !slices.Equal(passes[0].packages, []string{"./mixed"}) {
+			t.Errorf("make test links %v, want only the package with a test that runs", passes[0].packages)
 		}
 	}
 }
@@ -101,7 +158,7 @@ func TestIntegrationsRepeatNoTestOfTheFullRun(t *testing.T) {
 		t.Fatalf("the passes are %+v", passes)
 	}
 	for _, p := range packages {
-		for _, test := range slices.Concat(p.raced, p.norace) {
+		for _, test := range p.tests() {
 			runs := slices.ContainsFunc(passes, func(in pass) bool { return in.runs(p.path, test) })
 			if want := slices.Contains(p.integrations, test); runs != want {
 				t.Errorf("%s %s: runs is %v, want %v", p.path, test, runs, want)
@@ -139,21 +196,23 @@ func TestShortRaceRunHasOneCluster(t *testing.T) {
 func TestOneQuickTestKeepsItsPackage(t *testing.T) {
 	t.Parallel()
 	var p testPackage
-	if p.addTests("func TestMain(m *testing.M) {}\nfunc TestSlow(t *testing.T) {\n\tt.Parallel()\n\tneed.Full(t)\n}\n"); !p.allSlow() {
+	if p.addTests("func TestMain(m *testing.M) {}\nfunc TestSlow(t *testing.T) {\n\tt.Parallel()\n\tneed.Full(t)\n}\n"); !p.hasOnly(p.slow) {
 		t.Error("a package with only a slow test is built")
 	}
-	if p.addTests("func TestQuick(t *testing.T) {\n\tcheck(t)\n\tneed.Full(t)\n}\n"); p.allSlow() {
+	if p.addTests("func TestQuick(t *testing.T) {\n\tcheck(t)\n\tneed.Full(t)\n}\n"); p.hasOnly(p.slow) {
 		t.Error("a package with a quick test is left out")
 	}
 }
 
 func TestAMarkerHidesNoOtherTest(t *testing.T) {
 	t.Parallel()
-	a, b := testPackage{path: "a"}, testPackage{path: "b"}
-	a.addTests("// Text.\n//\n//test:norace large input\nfunc TestSame(t *testing.T) {}\n")
-	b.addTests("func TestSame(t *testing.T) {}\n")
-	if _, err := plan(options{full: true}, []testPackage{a, b}); err == nil || !strings.Contains(err.Error(), "TestSame") {
-		t.Errorf("plan = %v, want an error that names the test", err)
+	for _, marker := range []string{"//test:norace large input", "//test:system runs Node"} {
+		a, b := testPackage{path: "a"}, testPackage{path: "b"}
+		a.addTests("// Text.\n//\n" + marker + "\nfunc TestSame(t *testing.T) {}\n")
+		b.addTests("func TestSame(t *testing.T) {}\n")
+		if _, err := plan(options{full: true}, []testPackage{a, b}); err == nil || !strings.Contains(err.Error(), "TestSame") {
+			t.Errorf("%s: plan = %v, want an error that names the test", marker, err)
+		}
 	}
 }
 

@@ -26,6 +26,7 @@ func Apart(t testing.TB, uid int) string {
 	if dir := os.Getenv(apartDir); dir != "" {
 		return dir
 	}
+	need.System(t, "user namespaces")
 	child := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$", "-test.v")
 	child.Env = append(os.Environ(), apartDir+"="+t.TempDir())
 	child.SysProcAttr = &syscall.SysProcAttr{
