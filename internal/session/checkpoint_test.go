@@ -253,7 +253,7 @@ func TestCheckpointsStayOutOfSight(t *testing.T) {
 	t.Parallel()
 	r, earlier := enginetest.NewReplica(t, "core"), enginetest.NewReplica(t, "edge")
 	op := r.Do(session.CheckpointSession, session.Checkpoint{Held: origins(40, 0)}).Ops[0]
-	op.Body = session.Unknown{Kind: session.FieldBodyMax}
+	op.Body = session.Unknown{Kind: session.LastKind + 1}
 	if _, err := merge.Apply(earlier.Tx, op); err != nil || earlier.Digest(session.CheckpointSession) != r.Digest(session.CheckpointSession) {
 		t.Errorf("the digests differ, or %v", err)
 	}

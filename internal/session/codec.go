@@ -104,20 +104,28 @@ func (op *Op) Append(b []byte) ([]byte, error) {
 	if err := ValidateOp(op); err != nil {
 		return b, fmt.Errorf("%w: %w", ErrInvalid, err)
 	}
+	start := len(b)
+	b = op.AppendUnchecked(b)
+	if n := len(b) - start; n > MaxOpBytes {
+		return b[:start], &LimitError{Err: ErrTooBig, What: "op", Got: n, Max: MaxOpBytes}
+	}
+	return b, nil
+}
+
+// AppendUnchecked is [Op.Append] without its checks. The op must have a body.
+//
+// HAZARD: no node can decode the result if the op is invalid.
+func (op *Op) AppendUnchecked(b []byte) []byte {
 	if op.Fate != Intact {
 		op = op.wrapped()
 	}
-	start := len(b)
 	c := wire.Writer(b)
 	op.fields(&c)
 	b, _ = c.Written() // writing these fields cannot fail
 	c = wire.Writer(op.Body.append(b))
 	op.lastFields(&c)
 	b, _ = c.Written()
-	if n := len(b) - start; n > MaxOpBytes {
-		return b[:start], &LimitError{Err: ErrTooBig, What: "op", Got: n, Max: MaxOpBytes}
-	}
-	return b, nil
+	return b
 }
 
 // DecodeOp decodes b as exactly one op. Bytes that are not an op within the limits give an error that wraps ErrMalformed. A body of an

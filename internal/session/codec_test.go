@@ -22,7 +22,6 @@ import (
 
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/conflict/text"
-	"github.com/causeway-sync/causeway/internal/format/wire"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/enginetest"
 	"github.com/causeway-sync/causeway/internal/session/listing"
@@ -240,17 +239,10 @@ func TestDecodeRefuses(t *testing.T) {
 	alter := func(f func(op *session.Op)) []byte { // encodes without looking
 		op := good
 		f(&op)
-		c := wire.Writer(nil)
-		session.OpFields(&op, &c)
-		b, err := c.Written()
-		if err != nil {
-			t.Fatal(err)
-		}
-		if op.Body != nil {
-			b = session.AppendBody(op.Body, b)
-		}
-		return b
+		return op.AppendUnchecked(nil)
 	}
+	expiry := session.Op{Dot: good.Dot, Space: good.Space, Session: good.Session, Body: session.Expire{}}
+	withEmptyBody := expiry.AppendUnchecked(nil)
 	plain := alter(func(*session.Op) {})
 	if _, err := session.DecodeOp(plain); err != nil {
 		t.Fatalf("DecodeOp of the good one: %v", err)
@@ -261,7 +253,7 @@ func TestDecodeRefuses(t *testing.T) {
 		"cut":              plain[:len(plain)-1],
 		"too long":         append(bytes.Clone(plain), make([]byte, session.MaxOpBytes)...),
 		"two bodies":       append(bytes.Clone(plain), 0xca, 1, 0),
-		"no body":          alter(func(op *session.Op) { op.Body = nil }),
+		"no body":          withEmptyBody[:len(withEmptyBody)-3], // without the number of its kind, and its length
 		"no origin":        alter(func(op *session.Op) { op.Dot.Origin = "" }),
 		"zero in origin":   alter(func(op *session.Op) { op.Dot.Origin = "a\x00b" }),
 		"seq 0":            alter(func(op *session.Op) { op.Dot.Seq = 0 }),
@@ -438,16 +430,13 @@ func TestDecodeRefusesEdits(t *testing.T) {
 		"many edits":    {Name: "n", Edits: slices.Repeat([]text.Edit{{Ins: "x"}}, session.MaxTextEdits+1)},
 	} {
 		op := session.Op{Dot: vclock.Dot{Origin: "a~b", Seq: 1}, Space: enginetest.Space, Session: "s", Body: session.TextEdit{Name: "n"}}
-		head, err := op.Append(nil)
-		if err != nil {
+		if _, err := op.Append(nil); err != nil {
 			t.Fatal(err)
 		}
-		body := session.AppendBody(session.TextEdit{Name: "n"}, nil)
-		b := session.AppendBody(x, head[:len(head)-len(body)]) // without looking
-		if got, err := session.DecodeOp(b); !errors.Is(err, session.ErrMalformed) || got.Body != nil {
+		op.Body = x
+		if got, err := session.DecodeOp(op.AppendUnchecked(nil)); !errors.Is(err, session.ErrMalformed) || got.Body != nil {
 			t.Errorf("%s: DecodeOp = %+v, %v, want ErrMalformed", name, got.Body, err)
 		}
-		op.Body = x
 		if _, err := op.Append(nil); !errors.Is(err, session.ErrInvalid) {
 			t.Errorf("%s: Append = %v, want ErrInvalid", name, err)
 		}

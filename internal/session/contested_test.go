@@ -4,12 +4,9 @@ import (
 	"errors"
 	"fmt"
 	"iter"
-	"maps"
 	"slices"
 	"strings"
 	"testing"
-
-	"pgregory.net/rapid"
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/enginetest"
@@ -18,164 +15,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/session/modelview"
 	"github.com/causeway-sync/causeway/internal/session/views"
 )
-
-func copyOfStore(tx *enginetest.Store) *enginetest.Store {
-	other := enginetest.NewStore()
-	other.Values = maps.Clone(tx.Values)
-	return other
-}
-
-// scannedConflicts is the slow twin of a view: it looks at each edited message, each repeated put and each ledger.
-func scannedConflicts(t rapid.TB, r *enginetest.Replica, id string, m session.Head) []session.Conflict {
-	tx := copyOfStore(r.Tx)
-	for kind, mark := range map[byte]byte{session.RecEdits: session.RecEdits, session.RecPuts: session.RecEdits, session.RecTool: session.RecTool} {
-		prefix := string(session.NamedKey(enginetest.Space, id, kind, ""))
-		for _, key := range r.KeysBelow(prefix) {
-			if name := key[len(prefix):]; kind != session.RecTool || !session.IsApprovalKey(name) {
-				tx.Values[string(session.ContestedKey(enginetest.Space, id, mark, name))] = []byte{}
-			}
-		}
-	}
-	m.HasContested = true
-	doc, err := views.ViewOf(tx, enginetest.Space, id, &m)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return doc.Conflicts
-}
-
-// checkConflicts compares the marks and the index of a replica with what a scan of its records gives.
-func checkConflicts(t rapid.TB, r *enginetest.Replica) {
-	names, err := session.SessionNames(r.Tx, enginetest.Space, "", 0)
-	if err != nil {
-		t.Fatal(err)
-	}
-	byName := enginetest.AllListed(t, r.Tx, listing.ListQuery{Contested: true, ByName: true, Limit: 1})
-	byActivity := enginetest.AllListed(t, r.Tx, listing.ListQuery{Contested: true, Limit: 1})
-	slices.Sort(byActivity)
-	if !slices.Equal(byName, byActivity) {
-		t.Fatalf("%s lists %v by name, and %v by activity", r.Origin, byName, byActivity)
-	}
-	anew := copyOfStore(r.Tx)
-	_, err = session.ClearPrefix(anew, session.LabelPrefix(enginetest.Space, session.ConflictsHash()), -1)
-	for _, id := range names {
-		m, unread := session.HeadAt(r.Tx, enginetest.Space, id)
-		if err := errors.Join(err, unread); err != nil {
-			t.Fatal(err)
-		}
-		if m.Visible() {
-			want := scannedConflicts(t, r, id, *m)
-			if got, want := enginetest.Marshal(r.TB, r.View(id).Conflicts), enginetest.Marshal(r.TB, want); got != want {
-				t.Fatalf("%s shows the conflicts %s in %s, a scan finds %s", r.Origin, got, id, want)
-			}
-			redactionOnItsWay := m.PutAgain && m.HasContested && len(want) == 0 // an emptied put cannot be compared
-			if listed := slices.Contains(byName, id); listed != (len(want) > 0) && !redactionOnItsWay {
-				t.Fatalf("%s lists %s: %v, and it has the conflicts %s", r.Origin, id, listed, enginetest.Marshal(r.TB, want))
-			}
-		}
-		if !m.Erased {
-			m.HasContested, m.InConflictIndex = false, false
-			_, err = session.ClearPrefix(anew, session.NamedKey(enginetest.Space, id, session.RecContested, ""), -1)
-			_, unread = session.ClearPrefix(anew, session.NamedKey(enginetest.Space, id, session.RecAsking, ""), -1)
-			err = errors.Join(err, unread, session.PutHead(anew, enginetest.Space, id, m))
-			_, unread = merge.FindConflicts(anew, enginetest.Space, id)
-		}
-		if err := errors.Join(err, unread); err != nil {
-			t.Fatal(err)
-		}
-	}
-	if !maps.EqualFunc(anew.Values, r.Tx.Values, slices.Equal) {
-		t.Fatalf("%s has the records %q, a scan makes %q", r.Origin, session.SortedKeys(r.Tx.Values), session.SortedKeys(anew.Values))
-	}
-}
-
-// contestedHistory adds retries, removals and rebuilds to a history with claims.
-type contestedHistory struct{ ledgerHistory }
-
-func (h *contestedHistory) step() {
-	t := h.T
-	r := rapid.SampledFrom(h.Rs).Draw(t, "replica")
-	other := rapid.SampledFrom(h.Rs).Draw(t, "other")
-	try := func(r *enginetest.Replica, do session.Action) { // a refusal is fine
-		_, _ = r.Try(session.Command{Session: "s", Do: do})
-	}
-	switch rapid.Uint64().Draw(t, "step") * 0x9e3779b97f4a7c15 >> 32 % 18 { // rapid prefers small numbers
-	case 0, 1:
-		h.History.Step()
-	case 2:
-		ask := session.ClaimTool{Tool: "f", By: h.pick("by", []string{"p", "q"})}
-		if dots := h.claims(r); len(dots) > 0 && rapid.Bool().Draw(t, "over") {
-			ask.Over = new(rapid.SampledFrom(dots).Draw(t, "claim"))
-		}
-		try(r, ask)
-		try(other, session.ClaimTool{Tool: "f", By: "p"})
-	case 3, 4:
-		try(r, h.ItemAction())
-		try(other, h.ItemAction())
-	case 5:
-		do, key := h.ItemAction(), h.Value()
-		_, _ = r.Keyed("s", key, do)
-		try(other, h.ItemAction())
-		_, _ = other.Keyed("s", key, do)
-	case 6:
-		d := enginetest.Say("same")
-		d.ID = h.pick("id", []string{"m", "x", "y"})
-		try(r, session.Append{Messages: []session.Draft{d}})
-		d.Content = []byte(h.pick("content", []string{`"same"`, `"other"`}))
-		try(other, session.Append{Messages: []session.Draft{d}})
-	case 7:
-		id := h.AnyMessage(r, "s")
-		try(r, session.EditMessage{ID: id, Content: []byte(h.Value())})
-		try(other, session.EditMessage{ID: id, Content: []byte(h.Value())})
-	case 8:
-		try(r, session.RedactMessage{ID: h.AnyMessage(r, "s")})
-	case 9:
-		_ = r.Rewrite("s", "", &session.Rewrite{Compacts: true, Replaces: []string{h.AnyMessage(r, "s")}}, enginetest.Say("summary"))
-	case 10:
-		try(r, session.ClearSession{})
-	case 11:
-		if err := merge.Rebuild(r.Tx, enginetest.Space, "s"); err != nil {
-			t.Fatal(err)
-		}
-	case 12:
-		r.Scrub("s")
-	case 14, 15:
-		steps := []session.ApprovalStep{session.StepAsk, session.StepApprove, session.StepRan}
-		for _, step := range steps[:rapid.IntRange(1, len(steps)).Draw(t, "steps of an approval")] {
-			try(r, session.RecordApproval{Step: step, Call: "c", Details: []byte(`{}`)})
-		}
-	case 13:
-		enginetest.SyncAll(h.Rs...)
-	default:
-		r.PullAll(other)
-	}
-}
-
-// The marks and the index are what a scan finds, whatever has happened to a session.
-func TestKeptConflictsEqualAScan(t *testing.T) {
-	t.Parallel()
-	rapid.Check(t, func(rt *rapid.T) {
-		a, b, c := enginetest.Indexed(t)
-		h := &contestedHistory{ledgerHistory{toolHistory{enginetest.History{T: rt, Rs: []*enginetest.Replica{a, b, c}}}}}
-		check := func() {
-			for _, r := range h.Rs {
-				checkConflicts(rt, r)
-			}
-		}
-		a.Do("s", session.OpenSession{})
-		a.Do("s", session.Append{Messages: []session.Draft{{ID: "m", Role: "user", Content: []byte(`"m"`)}}})
-		enginetest.SyncAll(h.Rs...)
-		for range rapid.IntRange(10, 30).Draw(rt, "steps") {
-			h.step()
-			check()
-		}
-		enginetest.SyncAll(h.Rs...)
-		check()
-		_, _ = a.Try(session.Command{Session: "s", Do: session.EraseSession{}})
-		enginetest.SyncAll(h.Rs...)
-		check()
-	})
-}
 
 // withConflict returns a replica whose session s has two concurrent edits of the message m.
 func withConflict(t *testing.T) *enginetest.Replica {
@@ -193,7 +32,7 @@ func TestErasureLeavesNoConflict(t *testing.T) {
 	t.Parallel()
 	r := withConflict(t)
 	left := func() []string {
-		return slices.Concat(r.KeysBelow(session.LabelPrefixAll), r.KeysBelow(string(session.NamedKey(enginetest.Space, "s", session.RecContested, ""))))
+		return slices.Concat(r.KeysBelow(labelPrefixAll), r.KeysBelow(string(session.NamedKey(enginetest.Space, "s", session.RecContested, ""))))
 	}
 	if got := left(); len(got) != 2 {
 		t.Fatalf("a conflict has the records %q, want a mark and an entry of the index", got)
@@ -222,7 +61,7 @@ func TestDamageCountsAsContested(t *testing.T) {
 	if err := merge.Rebuild(a.Tx, enginetest.Space, "s"); err != nil {
 		t.Fatal(err)
 	}
-	checkConflicts(t, a)
+	enginetest.ConflictsEqualAScan(t, a)
 }
 
 // countedStore counts the records that are read, by a lookup or in a scan.

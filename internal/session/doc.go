@@ -3,7 +3,7 @@
 // ordered key-value store behind [Tx]; docs/internals/storage.md has the layout. [Head] is the record that every read and
 // write starts from.
 //
-// The packages below this one work on that data:
+// Package spec says what a session shows; read it first. The other packages below this one work on that data:
 //
 //	command ── author ──▶ ops ── merge ──▶ records ── views, modelview, listing ──▶ answers
 //

@@ -124,11 +124,11 @@ func ErasedAt(r Reader, space, session string) (at uint64, erased, forgotten boo
 
 // SessionsIn returns the sessions that have erasable data in an op record or a pack. A record that cannot be decoded has none.
 func SessionsIn(key, value []byte) (sessions []string) {
-	var ops []packedOp
+	var ops []PackedOp
 	if bytes.HasPrefix(key, []byte(packPrefixAll)) {
-		ops, _ = decodePack(key, value, packNumber(key))
+		ops, _ = DecodePack(key, value, packNumber(key))
 	} else if rec, err := ParseRecord(key, value); err == nil {
-		ops = []packedOp{{Rec: rec}}
+		ops = []PackedOp{{Rec: rec}}
 	}
 	for i := range ops {
 		if op, err := DecodeStoredOp(ops[i].Rec.Known()); err == nil && (!ops[i].Rec.Hollow || op.Key != "" || op.Fate != Intact) {

@@ -33,7 +33,8 @@ func foldPrefix(space string, origin vclock.Origin) []byte {
 	return feedPrefix(foldPrefixAll, space, origin)
 }
 
-func foldKey(space string, origin vclock.Origin, first vclock.Seq) []byte {
+// FoldKey returns the key of the fold that begins with an op.
+func FoldKey(space string, origin vclock.Origin, first vclock.Seq) []byte {
 	return binary.BigEndian.AppendUint64(foldPrefix(space, origin), uint64(first))
 }
 
@@ -59,7 +60,7 @@ func writeFold(tx Tx, space string, origin vclock.Origin, f Fold) error {
 	if f.Before != [32]byte{} {
 		b = append(b, f.Before[:]...)
 	}
-	if err := tx.Put(foldKey(space, origin, f.First), b); err != nil {
+	if err := tx.Put(FoldKey(space, origin, f.First), b); err != nil {
 		return fmt.Errorf("store fold of %s of %s: %w", origin, space, err)
 	}
 	return nil
@@ -67,7 +68,7 @@ func writeFold(tx Tx, space string, origin vclock.Origin, f Fold) error {
 
 // FoldAt returns the fold that an op is in, false if there is none.
 func FoldAt(r Reader, space string, dot vclock.Dot) (Fold, bool, error) {
-	for e, err := range r.Scan(foldPrefix(space, dot.Origin), foldKey(space, dot.Origin, dot.Seq), true) {
+	for e, err := range r.Scan(foldPrefix(space, dot.Origin), FoldKey(space, dot.Origin, dot.Seq), true) {
 		if err != nil {
 			return Fold{}, false, fmt.Errorf("read fold at %v: %w", dot, err)
 		}
@@ -113,7 +114,7 @@ func PutFold(tx Tx, space string, origin vclock.Origin, f Fold) error {
 		}
 	}
 	var taken [][]byte
-	for e, err := range tx.Scan(foldPrefix(space, origin), foldKey(space, origin, f.First+1), false) {
+	for e, err := range tx.Scan(foldPrefix(space, origin), FoldKey(space, origin, f.First+1), false) {
 		if err != nil {
 			return fmt.Errorf("read folds of %s of %s: %w", origin, space, err)
 		}
@@ -149,7 +150,7 @@ func FoldOp(tx Tx, space string, dot vclock.Dot, rec Record) error {
 // DropFolds deletes the folds of a feed after a number. No fold may span that number.
 func DropFolds(tx Tx, space string, origin vclock.Origin, after vclock.Seq) error {
 	var keys [][]byte
-	for e, err := range tx.Scan(foldPrefix(space, origin), foldKey(space, origin, after+1), false) {
+	for e, err := range tx.Scan(foldPrefix(space, origin), FoldKey(space, origin, after+1), false) {
 		if err != nil {
 			return fmt.Errorf("read folds of %s of %s: %w", origin, space, err)
 		}
@@ -256,7 +257,7 @@ func nextKept(r Reader, space string, dot vclock.Dot) (next vclock.Seq, err erro
 	}
 	for _, at := range []struct{ prefix, from []byte }{
 		{OpPrefix(space, dot.Origin), OpKey(space, dot.Origin, dot.Seq+1)},
-		{foldPrefix(space, dot.Origin), foldKey(space, dot.Origin, dot.Seq+1)},
+		{foldPrefix(space, dot.Origin), FoldKey(space, dot.Origin, dot.Seq+1)},
 	} {
 		for e, err := range r.Scan(at.prefix, at.from, false) {
 			seq, err := number(e, err)
@@ -267,7 +268,7 @@ func nextKept(r Reader, space string, dot vclock.Dot) (next vclock.Seq, err erro
 			break
 		}
 	}
-	for e, err := range r.Scan(packPrefix(space, dot.Origin), packKey(space, dot.Origin, packOf(dot.Seq+1)), false) {
+	for e, err := range r.Scan(packPrefix(space, dot.Origin), PackKey(space, dot.Origin, packOf(dot.Seq+1)), false) {
 		if bad, ok := errors.AsType[*CorruptError](err); ok { // all ops of the pack must be fetched
 			note(max(dot.Seq+1, vclock.Seq(packNumber(bad.Key)*packOps+1)))
 			break
@@ -275,7 +276,7 @@ func nextKept(r Reader, space string, dot vclock.Dot) (next vclock.Seq, err erro
 		if err != nil {
 			return 0, fmt.Errorf("read what is behind %v: %w", dot, err)
 		}
-		ops, err := decodePack(e.Key, e.Value, packNumber(e.Key))
+		ops, err := DecodePack(e.Key, e.Value, packNumber(e.Key))
 		if err != nil {
 			return 0, err
 		}

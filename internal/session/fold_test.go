@@ -53,7 +53,7 @@ func TestFoldsAgainstAMap(t *testing.T) {
 				t.Fatalf("chain after %d is %x, want %x if a fold ends there (%v)", seq, rec.Chain[:4], want[seq].Chain, ends)
 			}
 		}
-		if kept := count(tx, session.FoldPrefix(enginetest.Space, f.origin)); kept != folds {
+		if kept := count(tx, session.FoldsPrefix(enginetest.Space)); kept != folds {
 			t.Fatalf("%d records for %d stretches", kept, folds)
 		}
 		next := vclock.Seq(1)

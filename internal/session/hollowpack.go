@@ -22,7 +22,8 @@ const packPrefixAll = "h/"
 
 func packOf(seq vclock.Seq) uint64 { return (uint64(seq) - 1) / packOps }
 
-func packKey(space string, origin vclock.Origin, pack uint64) []byte {
+// PackKey returns the key of one pack of a feed.
+func PackKey(space string, origin vclock.Origin, pack uint64) []byte {
 	return binary.BigEndian.AppendUint64(packPrefix(space, origin), pack)
 }
 
@@ -31,8 +32,8 @@ func packPrefix(space string, origin vclock.Origin) []byte {
 	return feedPrefix(packPrefixAll, space, origin)
 }
 
-// packedOp is an op of a pack.
-type packedOp struct {
+// PackedOp is an op of a pack.
+type PackedOp struct {
 	Seq  vclock.Seq
 	Lost bool // its pack was damaged: it is to be fetched
 	Rec  Record
@@ -46,15 +47,16 @@ const (
 )
 
 // readPack returns the ops of a pack by number.
-func readPack(r Reader, key []byte, pack uint64) ([]packedOp, error) {
+func readPack(r Reader, key []byte, pack uint64) ([]PackedOp, error) {
 	b, err := r.Get(key)
 	if err != nil {
 		return nil, fmt.Errorf("read emptied ops: %w", err)
 	}
-	return decodePack(key, b, pack)
+	return DecodePack(key, b, pack)
 }
 
-func decodePack(key, b []byte, pack uint64) ([]packedOp, error) {
+// DecodePack reads the ops of the pack with a number. It returns a [CorruptError] with the key for damaged bytes.
+func DecodePack(key, b []byte, pack uint64) ([]PackedOp, error) {
 	if b == nil {
 		return nil, nil
 	}
@@ -62,12 +64,12 @@ func decodePack(key, b []byte, pack uint64) ([]packedOp, error) {
 	if p.Byte() != packVersion {
 		p.Fail()
 	}
-	var ops []packedOp
+	var ops []PackedOp
 	said := make([]byte, 0, 4*len(b)) // the bytes of all ops, concatenated
 	var ends []int
 	for len(p.Rest) > 0 && p.Err == nil {
 		at := p.Byte()
-		op := packedOp{Seq: vclock.Seq(pack*packOps + uint64(at%packOps) + 1), Lost: at&packLost != 0}
+		op := PackedOp{Seq: vclock.Seq(pack*packOps + uint64(at%packOps) + 1), Lost: at&packLost != 0}
 		if len(ops) > 0 && op.Seq <= ops[len(ops)-1].Seq {
 			p.Fail()
 		}
@@ -93,7 +95,8 @@ func decodePack(key, b []byte, pack uint64) ([]packedOp, error) {
 	return ops, nil
 }
 
-func encodePack(ops []packedOp) []byte {
+// EncodePack returns the stored form of a pack.
+func EncodePack(ops []PackedOp) []byte {
 	b := []byte{packVersion}
 	var s compressor
 	for i := range ops {
@@ -128,9 +131,9 @@ func chainAfter(before, hash [32]byte) [32]byte {
 }
 
 // changePack rewrites the pack that dot belongs to.
-func changePack(tx Tx, space string, dot vclock.Dot, change func([]packedOp) []packedOp) error {
+func changePack(tx Tx, space string, dot vclock.Dot, change func([]PackedOp) []PackedOp) error {
 	pack := packOf(dot.Seq)
-	key := packKey(space, dot.Origin, pack)
+	key := PackKey(space, dot.Origin, pack)
 	ops, err := readPack(tx, key, pack)
 	if err != nil {
 		return err
@@ -143,22 +146,22 @@ func changePack(tx Tx, space string, dot vclock.Dot, change func([]packedOp) []p
 		}
 		return tx.Delete(key)
 	}
-	return tx.Put(key, encodePack(ops))
+	return tx.Put(key, EncodePack(ops))
 }
 
 // placeIn returns the index at which seq is or belongs in ops, and whether it is there.
-func placeIn(ops []packedOp, seq vclock.Seq) (int, bool) {
-	return slices.BinarySearchFunc(ops, seq, func(o packedOp, seq vclock.Seq) int { return int(o.Seq) - int(seq) })
+func placeIn(ops []PackedOp, seq vclock.Seq) (int, bool) {
+	return slices.BinarySearchFunc(ops, seq, func(o PackedOp, seq vclock.Seq) int { return int(o.Seq) - int(seq) })
 }
 
 // putHollow stores an op in its pack, and deletes the op's own record.
 func putHollow(tx Tx, space string, dot vclock.Dot, rec Record) error {
-	err := changePack(tx, space, dot, func(ops []packedOp) []packedOp {
+	err := changePack(tx, space, dot, func(ops []PackedOp) []PackedOp {
 		at, there := placeIn(ops, dot.Seq)
 		if !there {
-			ops = slices.Insert(ops, at, packedOp{Seq: dot.Seq})
+			ops = slices.Insert(ops, at, PackedOp{Seq: dot.Seq})
 		}
-		ops[at] = packedOp{Seq: dot.Seq, Rec: rec}
+		ops[at] = PackedOp{Seq: dot.Seq, Rec: rec}
 		return ops
 	})
 	if err == nil {
@@ -177,7 +180,7 @@ func putHollow(tx Tx, space string, dot vclock.Dot, rec Record) error {
 // hollowAt reads an op from its pack, false if it is not there.
 func hollowAt(r Reader, space string, dot vclock.Dot) (Record, bool, error) {
 	pack := packOf(dot.Seq)
-	ops, err := readPack(r, packKey(space, dot.Origin, pack), pack)
+	ops, err := readPack(r, PackKey(space, dot.Origin, pack), pack)
 	if err != nil {
 		return Record{}, false, err
 	}
@@ -197,7 +200,7 @@ func lostOp(key []byte) error {
 
 // DropRecord deletes the record of an op.
 func DropRecord(tx Tx, space string, dot vclock.Dot) error {
-	err := changePack(tx, space, dot, func(ops []packedOp) []packedOp {
+	err := changePack(tx, space, dot, func(ops []PackedOp) []PackedOp {
 		if at, there := placeIn(ops, dot.Seq); there {
 			return slices.Delete(ops, at, at+1)
 		}
@@ -243,7 +246,7 @@ type packWalk struct {
 	origin vclock.Origin
 	next   vclock.Seq
 	pack   uint64 // the pack that ops was read from
-	ops    []packedOp
+	ops    []PackedOp
 }
 
 // until yields the consecutive packed and folded ops before end. It returns false to stop the walk.
@@ -251,7 +254,7 @@ func (w *packWalk) until(end vclock.Seq, yield func(Record, error) bool) bool {
 	for ; w.next < end; w.next++ {
 		if pack := packOf(w.next); pack != w.pack {
 			var err error
-			if w.ops, err = readPack(w.r, packKey(w.space, w.origin, pack), pack); err != nil {
+			if w.ops, err = readPack(w.r, PackKey(w.space, w.origin, pack), pack); err != nil {
 				yield(Record{}, err)
 				return false
 			}
@@ -302,7 +305,7 @@ func LastPacked(r Reader, space string, origin vclock.Origin) (vclock.Seq, error
 		if err != nil {
 			return 0, fmt.Errorf("scan emptied ops: %w", err)
 		}
-		ops, err := decodePack(e.Key, e.Value, packNumber(e.Key))
+		ops, err := DecodePack(e.Key, e.Value, packNumber(e.Key))
 		if err != nil || len(ops) == 0 {
 			return 0, err
 		}
@@ -316,7 +319,7 @@ func packNumber(key []byte) uint64 { return binary.BigEndian.Uint64(key[len(key)
 // Arrivals calls visit with the arrival number of each op in a stored pack, or with an error for a lost op. A damaged pack counts as a
 // full pack of lost ops.
 func Arrivals(key, value []byte, visit func(arrival uint64, err error)) {
-	ops, err := decodePack(key, value, packNumber(key))
+	ops, err := DecodePack(key, value, packNumber(key))
 	if value == nil || err != nil {
 		for range packOps {
 			visit(0, ErrCorrupt)
@@ -359,7 +362,7 @@ func LosePack(tx Tx, key []byte, head vclock.Seq) error {
 	if _, err := readPack(tx, key, pack); !errors.Is(err, ErrCorrupt) {
 		return err
 	}
-	var ops []packedOp
+	var ops []PackedOp
 	first := vclock.Seq(pack*packOps + 1)
 	last, there := first+packOps-1, vclock.Seq(0)
 	if head > 0 {
@@ -384,7 +387,7 @@ func LosePack(tx Tx, key []byte, head vclock.Seq) error {
 		if kept {
 			there = seq
 		} else { // also in doubt: the op is then fetched, and perhaps folded again
-			ops = append(ops, packedOp{Seq: seq, Lost: true})
+			ops = append(ops, PackedOp{Seq: seq, Lost: true})
 		}
 	}
 	if head == 0 {
@@ -393,13 +396,13 @@ func LosePack(tx Tx, key []byte, head vclock.Seq) error {
 			return err
 		}
 		if next == 0 {
-			ops = slices.DeleteFunc(ops, func(o packedOp) bool { return o.Seq > there })
+			ops = slices.DeleteFunc(ops, func(o PackedOp) bool { return o.Seq > there })
 		}
 	}
 	if len(ops) == 0 {
 		return tx.Delete(key)
 	}
-	return tx.Put(key, encodePack(ops))
+	return tx.Put(key, EncodePack(ops))
 }
 
 // BlankedMessages returns the blanked messages in up to limit packs of a space, from a key on, and the key to go on from. It passes
@@ -413,7 +416,7 @@ func BlankedMessages(r Reader, space string, from []byte, limit int) (ops []Op, 
 		if err != nil || limit < 0 {
 			return ops, slices.Clone(e.Key), err
 		}
-		packed, _ := decodePack(e.Key, e.Value, packNumber(e.Key))
+		packed, _ := DecodePack(e.Key, e.Value, packNumber(e.Key))
 		for i := range packed {
 			if op, err := DecodeStoredOp(packed[i].Rec.Bytes); err == nil && op.Fate == Blanked && MessageID(&op) != "" {
 				ops = append(ops, op)

@@ -41,7 +41,7 @@ func (f *packFeed) record(seq vclock.Seq, sessionID string, isHollow bool) sessi
 	if !isHollow {
 		hash = sha256.Sum256(b)
 	}
-	f.chain = session.ChainAfter(f.chain, hash)
+	f.chain = sha256.Sum256(append(f.chain[:], hash[:]...))
 	rec.Chain = f.chain
 	return rec
 }

@@ -1,157 +1,11 @@
 package session_test
 
 import (
-	"fmt"
-	"regexp"
-	"strings"
 	"testing"
-
-	"pgregory.net/rapid"
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/enginetest"
-	"github.com/causeway-sync/causeway/internal/session/transfer"
-	"github.com/causeway-sync/causeway/internal/session/views"
-	"github.com/causeway-sync/causeway/vclock"
 )
-
-// copied reads a session part by part.
-func copied(r *enginetest.Replica, sessionID string, limit int) session.Copy {
-	r.TB.Helper()
-	whole, err := transfer.CopyOf(r.Tx, enginetest.Space, sessionID, "", limit)
-	for next := whole.Next; next != "" && err == nil; {
-		var part session.Copy
-		part, err = transfer.CopyOf(r.Tx, enginetest.Space, sessionID, next, limit)
-		whole.Messages, next = append(whole.Messages, part.Messages...), part.Next
-	}
-	whole.Next = ""
-	if err != nil {
-		r.TB.Fatalf("CopyOf(%s) at %s: %v", sessionID, r.Origin, err)
-	}
-	return whole
-}
-
-// imports turns a copy into commands of at most so many messages, changes last.
-func imports(tb testing.TB, c session.Copy, most int) []session.Import {
-	tb.Helper()
-	open, err := session.CopiedOpen(&c.Session.CopiedOpening)
-	if err != nil {
-		tb.Fatal(err)
-	}
-	head := &session.ImportedOpening{Said: c.Session.Said, Order: open.Order, TTL: open.TTL, Labels: open.Labels}
-	edited := map[string]bool{}
-	list := []session.Import{{Open: head}}
-	for _, change := range c.Changes {
-		if change.Edit != nil {
-			edited[change.Edit.Message] = true
-		}
-		if change.Op == head.Op {
-			list[0].Changes = append(list[0].Changes, change)
-		}
-	}
-	for _, m := range c.Messages {
-		last := &list[len(list)-1]
-		if len(last.Messages) == most {
-			list = append(list, session.Import{})
-			last = &list[len(list)-1]
-		}
-		last.Messages = append(last.Messages, session.ImportedMessage{
-			Record: m.Record, Edited: edited[m.Message.ID], Draft: transfer.DraftOf(&m.Message),
-		})
-	}
-	return append(list, session.Import{Changes: c.Changes, Updated: c.Session.UpdatedAt})
-}
-
-// plain is what is shown of a session, less what tells where and in which op it was said.
-func plain(r *enginetest.Replica, sessionID string) string {
-	r.TB.Helper()
-	doc := r.View(sessionID)
-	doc.Version = ""
-	if doc.Owner != nil {
-		doc.Owner.Node = ""
-	}
-	for i := range doc.Conflicts {
-		c := &doc.Conflicts[i]
-		c.Path, c.Shown.Origin = transfer.OriginalID(c.Path), ""
-		for j := range c.Others {
-			c.Others[j].Origin = ""
-		}
-	}
-	page := r.Messages(sessionID, session.Query{Tree: true})
-	for i := range page {
-		m := &page[i]
-		for j := range doc.Conflicts {
-			// What a message said before it was edited is history, and not in a copy.
-			if c := &doc.Conflicts[j]; m.EditedAt != nil && c.Path == transfer.OriginalID(m.ID) && c.Others[0].Reason == views.ReasonPutAgain {
-				c.Shown.Value = nil
-			}
-		}
-		m.ID, m.Parent, m.Origin, m.Version = transfer.OriginalID(m.ID), transfer.OriginalID(m.Parent), "", ""
-		for j := range m.Children {
-			m.Children[j] = transfer.OriginalID(m.Children[j])
-		}
-	}
-	return regexp.MustCompile(`"claim": "[^"]+"`).ReplaceAllStringFunc(enginetest.Marshal(r.TB, doc, page), func(claim string) string {
-		dot, err := vclock.ParseDot(strings.Split(claim, `"`)[3])
-		if err != nil {
-			r.TB.Fatal(err)
-		}
-		op, _, err := session.OpAt(r.Tx, enginetest.Space, dot)
-		if err != nil {
-			r.TB.Fatal(err)
-		}
-		return `"claim": "` + session.SaidBy(&op).Op + `"`
-	})
-}
-
-// A copy of any history makes the same session elsewhere, and the same copy again.
-func TestCopyComesInEqual(t *testing.T) {
-	t.Parallel()
-	for _, tools := range []bool{false, true} {
-		rapid.Check(t, func(rt *rapid.T) {
-			h := &ledgerHistory{toolHistory{enginetest.History{T: rt}}}
-			for i := range 3 {
-				r := enginetest.NewReplica(t, fmt.Sprintf("n%d", i))
-				r.Wall += uint64(rapid.IntRange(0, 300).Draw(rt, "skew"))
-				h.Rs = append(h.Rs, r)
-			}
-			h.Rs[0].Do("s", session.OpenSession{Context: []byte(`{"a":{"c":"v0;"}}`)})
-			for range rapid.IntRange(1, 60).Draw(rt, "steps") {
-				if tools && rapid.Bool().Draw(rt, "tool") {
-					h.step(false)
-				} else {
-					h.History.Step()
-				}
-			}
-			enginetest.SyncAll(h.Rs...)
-			if _, err := views.View(h.Rs[0].Tx, enginetest.Space, "s"); err == nil { // else it has expired
-				comesInEqual(h.Rs[0], rt, rapid.IntRange(1, 5).Draw(rt, "part"), rapid.IntRange(1, 5).Draw(rt, "call"))
-			}
-		})
-	}
-}
-
-// comesInEqual copies a session to another cluster in parts of so many messages, twice.
-func comesInEqual(r *enginetest.Replica, t interface{ Fatalf(string, ...any) }, part, call int) {
-	whole := copied(r, "s", part)
-	to, other := enginetest.NewReplica(r.TB, "x"), enginetest.NewReplica(r.TB, "y")
-	to.Wall = r.Wall + 1000
-	for range 2 {
-		for _, do := range imports(r.TB, whole, call) {
-			if _, err := to.Try(session.Command{Session: "s", Do: do}); err != nil {
-				t.Fatalf("import: %v\n%s", err, enginetest.Marshal(r.TB, whole))
-			}
-		}
-		if a, b := plain(r, "s"), plain(to, "s"); a != b {
-			t.Fatalf("was\n%s\nis\n%s\nby\n%s", a, b, enginetest.Marshal(r.TB, whole))
-		}
-		if a, b := enginetest.Marshal(r.TB, whole), enginetest.Marshal(r.TB, copied(to, "s", 0)); a != b {
-			t.Fatalf("copied\n%s\nthen\n%s", a, b)
-		}
-		other.Pull(to, to.Origin, -1)
-		enginetest.Expect(r.TB, []*enginetest.Replica{to, other}, "s")
-	}
-}
 
 // Each of them came in otherwise once.
 func TestCopiesThatAreHardToTake(t *testing.T) {
@@ -239,7 +93,7 @@ func TestCopiesThatAreHardToTake(t *testing.T) {
 			enginetest.SyncAll(a, b, c)
 			test.write(a, b, c)
 			enginetest.SyncAll(a, b, c)
-			comesInEqual(a, t, 2, 2)
+			enginetest.ComesInEqual(a, 2, 2)
 		})
 	}
 }
@@ -250,7 +104,7 @@ func TestImportElsewhereDoesNotMoveThePerson(t *testing.T) {
 	from, a, b := enginetest.NewReplica(t, "from"), enginetest.NewReplica(t, "a"), enginetest.NewReplica(t, "b")
 	from.Do("s", session.OpenSession{})
 	from.Do("s", session.Append{Messages: []session.Draft{enginetest.Say("1"), enginetest.Say("2")}})
-	parts := imports(t, copied(from, "s", 0), 1)
+	parts := enginetest.ImportsOf(t, enginetest.Copied(from, "s", 0), 1)
 	a.Do("s", parts[0])
 	enginetest.SyncAll(a, b)
 	for _, do := range parts[1:] {

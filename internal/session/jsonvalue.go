@@ -15,10 +15,10 @@ type JSONValue = any
 // JSONObject is a decoded JSON object.
 type JSONObject = map[string]JSONValue
 
-// decodeChecked decodes JSON as a [json.Decoder] with UseNumber does, which would check the syntax again, byte by byte.
+// DecodeChecked decodes JSON as a [json.Decoder] with UseNumber does, which would check the syntax again, byte by byte.
 //
 // HAZARD: [checkJSON] must have accepted b.
-func decodeChecked(b []byte) any { return (&checkedJSON{b}).value() }
+func DecodeChecked(b []byte) any { return (&checkedJSON{b}).value() }
 
 // checkedJSON is what remains to be read of valid JSON.
 type checkedJSON struct{ rest []byte }

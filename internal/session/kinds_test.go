@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/spec"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -52,8 +53,19 @@ func TestEveryKindHasASample(t *testing.T) {
 			t.Errorf("sampleOps has no op of kind %s", kind)
 		}
 	}
-	if body, err := session.DecodeBody(session.FieldLast+1, nil); err != nil || bodyName(body) != "Unknown" {
-		t.Errorf("number %d is that of %T: fieldLast is too low", session.FieldLast+1, body)
+	next := sampleOps()[0]
+	next.Body = session.Unknown{Kind: session.LastKind + 1}
+	if op, err := session.DecodeOp(next.AppendUnchecked(nil)); err != nil || bodyName(op.Body) != "Unknown" {
+		t.Errorf("number %d is that of %T, %v: fieldLast is too low", session.LastKind+1, op.Body, err)
+	}
+}
+
+func TestSpecificationKnowsEveryKind(t *testing.T) {
+	t.Parallel()
+	for _, op := range sampleOps() {
+		if _, err := spec.Of([]session.Op{op}); err != nil {
+			t.Error(err)
+		}
 	}
 }
 

@@ -50,7 +50,7 @@ func TestLabels(t *testing.T) {
 			before := enginetest.NewStore()
 			before.Values = maps.Clone(r.Tx.Values)
 			for key := range before.Values {
-				if strings.HasPrefix(key, session.LabelPrefixAll) || key == string(session.LabelledKey) {
+				if strings.HasPrefix(key, labelPrefixAll) || key == labelledKey {
 					delete(before.Values, key)
 				}
 			}

@@ -304,7 +304,7 @@ func TestSettledOriginsAreRebuilt(t *testing.T) {
 	r.Do("s", session.OpenSession{})
 	daily(r, 0, 2*session.ManyOrigins)
 	want := r.Dump("s")
-	r.Tx.Values[string(session.NamedKey(enginetest.Space, "s", session.RecSettled, ""))][20]++
+	r.Tx.Values[string(session.NamedKey(enginetest.Space, "s", recSettled, ""))][20]++
 	if _, err := views.View(r.Tx, enginetest.Space, "s"); !errors.Is(err, session.ErrCorrupt) {
 		t.Fatalf("View = %v, want damage", err)
 	}

@@ -100,7 +100,7 @@ func ParseObject(b []byte) (JSONObject, error) {
 	if err := checkJSON(b); err != nil {
 		return nil, err
 	}
-	object, ok := decodeChecked(b).(map[string]any)
+	object, ok := DecodeChecked(b).(map[string]any)
 	if !ok {
 		return nil, fmt.Errorf("not a JSON object: %w", ErrInvalid)
 	}

@@ -5,7 +5,9 @@ import (
 	"encoding/json"
 	"reflect"
 	"testing"
+	"unicode/utf8"
 
+	"github.com/causeway-sync/causeway/internal/format/rawjson"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/enginetest"
 )
@@ -16,7 +18,7 @@ func FuzzDecodeChecked(f *testing.F) {
 		f.Add([]byte(s))
 	}
 	f.Fuzz(func(t *testing.T, b []byte) {
-		if session.CheckJSON(b) != nil {
+		if _, isJSON := rawjson.Scan(b, session.MaxJSONDepth); !isJSON || !utf8.Valid(b) {
 			return
 		}
 		var want any
@@ -26,7 +28,7 @@ func FuzzDecodeChecked(f *testing.F) {
 			t.Fatal(err)
 		}
 		if got := session.DecodeChecked(b); !reflect.DeepEqual(got, want) {
-			t.Errorf("decodeChecked(%q) = %#v, want %#v", b, got, want)
+			t.Errorf("DecodeChecked(%q) = %#v, want %#v", b, got, want)
 		}
 	})
 }
@@ -41,8 +43,12 @@ func TestParsedPatchServesOnlyItsOwnText(t *testing.T) {
 	for value, reused := range map[string]bool{"1": true, "2": false} {
 		cmd := session.Command{Space: enginetest.Space, Session: "s", Do: session.PatchContext{Patch: []byte(`{"a":` + value + `}`)}, Parsed: parsed}
 		got, err := session.CheckCommand(&cmd)
-		if err != nil || (got == parsed) != reused || !reflect.DeepEqual(got.Plain(), []session.Leaf{{Path: "/a", Value: []byte(value)}}) {
-			t.Errorf("the patch to %s gives %+v, %v", value, got, err)
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, leaves := session.PatchParts(got)
+		if (got == parsed) != reused || !reflect.DeepEqual(leaves, []session.Leaf{{Path: "/a", Value: []byte(value)}}) {
+			t.Errorf("the patch to %s gives %+v", value, got)
 		}
 	}
 }

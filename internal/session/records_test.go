@@ -73,15 +73,27 @@ func TestPurgeLeavesNoRecord(t *testing.T) {
 	enginetest.PurgeAll(t, r)
 	for _, key := range slices.Sorted(maps.Keys(r.Tx.Values)) {
 		if key != string(session.HeadKey(enginetest.Space, "s")) && !strings.HasPrefix(key, string(session.OpsPrefix(enginetest.Space))) &&
-			!strings.HasPrefix(key, session.PackPrefixAll) {
+			!strings.HasPrefix(key, packPrefixAll) {
 			t.Errorf("record %q is left", key)
 		}
 	}
 }
 
+// Parts of the storage format that the package does not export. They never change, because stores have them.
+const (
+	labelledKey    = "n/labels"
+	labelPrefixAll = "b/"
+	packPrefixAll  = "h/"
+	recCallID      = 'j'
+	recEpoch       = 'p'
+	recResults     = 'q'
+	recRuns        = 'x'
+	recSettled     = 'O'
+)
+
 // lookups are kinds of records that only help to find others.
 var lookups = map[byte]bool{
-	session.RecMessage: true, session.RecKey: true, session.RecEpoch: true, session.RecCallID: true, session.RecResults: true, session.RecUnknown: true,
+	session.RecMessage: true, session.RecKey: true, recEpoch: true, recCallID: true, recResults: true, session.RecUnknown: true,
 	session.RecSystem: true, session.RecPin: true, session.RecWithdrawn: true,
 	session.RecSkip: true, session.RecContested: true, session.RecAsking: true,
 	'W': true, // what clients had seen. It decides only the listing, and digests have the order of the tree

@@ -46,7 +46,7 @@ func TestLabelsConverge(t *testing.T) {
 			rt.Fatal(err)
 		}
 		for _, r := range rs[1:] {
-			if r.Digest("s") != a.Digest("s") || r.Dump("s") != a.Dump("s") || !slices.Equal(r.KeysBelow(session.LabelPrefixAll), a.KeysBelow(session.LabelPrefixAll)) {
+			if r.Digest("s") != a.Digest("s") || r.Dump("s") != a.Dump("s") || !slices.Equal(r.KeysBelow(labelPrefixAll), a.KeysBelow(labelPrefixAll)) {
 				rt.Fatalf("%s differs from a:\n%s\n%s", r.Origin, r.Dump("s"), a.Dump("s"))
 			}
 		}
@@ -57,7 +57,7 @@ func TestLabelsConverge(t *testing.T) {
 		}
 		a.Do("s", session.PatchLabels{Remove: []string{"x", "y"}})
 		conflicts := string(session.LabelKey(enginetest.Space, session.ConflictsHash(), "s")) // the openings may differ
-		left := slices.DeleteFunc(a.KeysBelow(session.LabelPrefixAll), func(key string) bool { return key == conflicts })
+		left := slices.DeleteFunc(a.KeysBelow(labelPrefixAll), func(key string) bool { return key == conflicts })
 		if len(left)+len(a.View("s").Labels) > 0 {
 			rt.Fatalf("after the removal the index has %q, and the session %v", left, a.View("s").Labels)
 		}

@@ -104,7 +104,7 @@ func TestRegenerationSparesOlderRuns(t *testing.T) {
 	t.Parallel()
 	r := enginetest.NewReplica(t, "a")
 	r.Do("s", session.OpenSession{})
-	older := string(session.RunsKey(enginetest.Space, "s"))
+	older := string(session.NamedKey(enginetest.Space, "s", recRuns, ""))
 	for r.Tx.Values[older] == nil {
 		r.Regenerate("s", 1)
 	}

@@ -45,10 +45,11 @@ func TestRemovalByIDLeavesTheSameTree(t *testing.T) {
 	t.Parallel()
 	for seed := range uint64(100) {
 		a, b, _ := enginetest.Indexed(t)
-		m := mixer{Rand: rand.New(rand.NewPCG(seed, 0)), t: t}
+		m := rand.New(rand.NewPCG(seed, 0))
 		a.Do("s", session.OpenSession{Order: session.Order(m.IntN(4) / 3)})
 		for i := range 25 {
-			d := m.draft()
+			d := enginetest.Say(fmt.Sprint("word", i))
+			d.Role = []string{"user", "assistant", "user", "assistant", "system"}[m.IntN(5)]
 			switch n := m.IntN(6); {
 			case n == 0 && i > 0:
 				d.Parent = new(fmt.Sprint("m", m.IntN(i)))
@@ -57,7 +58,7 @@ func TestRemovalByIDLeavesTheSameTree(t *testing.T) {
 			case n == 2:
 				call := fmt.Sprint("c", i)
 				a.Do("s", session.Append{Messages: []session.Draft{enginetest.Call(fmt.Sprintf(`[{"id":%q,"name":"f"}]`, call))}})
-				d = enginetest.ResultOf(call, "", m.word())
+				d = enginetest.ResultOf(call, "", "result")
 			}
 			d.ID = fmt.Sprint("m", i)
 			a.Do("s", session.Append{Messages: []session.Draft{d}})

@@ -39,14 +39,14 @@ func mergePatch(target any, patch map[string]any) map[string]any {
 }
 
 // Patch returns the leaves that a merge patch writes. Where the context has nothing but values at
-// the paths that it sets, those are all; else see [patchLeaves].
+// the paths that it sets, those are all; else see [PatchLeaves].
 func Patch(l *session.ContextLeaves, p *session.ParsedPatch) ([]session.Leaf, error) {
 	object, plain := session.PatchParts(p)
 	if len(l.Counters)+len(l.Sets) == 0 && plain != nil && leavesWithin(l, plain) {
 		return slices.Clone(plain), nil
 	}
 	shown, _ := Render(l)
-	return patchLeaves(shown, object, l)
+	return PatchLeaves(shown, object, l)
 }
 
 // leavesWithin reports whether the path of each register in l is in list, which is sorted by path.
@@ -59,9 +59,9 @@ func leavesWithin(l *session.ContextLeaves, list []session.Leaf) bool {
 	return true
 }
 
-// patchLeaves returns the leaves that apply patch to the shown context: those that are new, changed or named by the patch, and
+// PatchLeaves returns the leaves that apply patch to the shown context: those that are new, changed or named by the patch, and
 // deletions of those that vanish. It also deletes losing concurrent values where the patch writes, so a write resolves the conflict.
-func patchLeaves(shown, patch map[string]any, l *session.ContextLeaves) ([]session.Leaf, error) {
+func PatchLeaves(shown, patch map[string]any, l *session.ContextLeaves) ([]session.Leaf, error) {
 	before, err := session.Flatten(shown)
 	if err != nil {
 		return nil, err

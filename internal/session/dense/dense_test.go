@@ -2,6 +2,7 @@ package dense
 
 import (
 	"cmp"
+	"flag"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -51,6 +52,9 @@ func TestDrawnHistories(t *testing.T) {
 		reported[fault] = true
 		trace, failed := runWithTrace(p, further)
 		t.Errorf("history %d breaks the law %q. Its plan:\n\n%v\n%s\n%s", i+1, failed.law, p, trace, shortenNames(failed.text))
+		if flag.Lookup("test.failfast").Value.String() == "true" {
+			return
+		}
 	}
 }
 

@@ -18,6 +18,7 @@ var subjects = []string{
 	"put import say",
 	"put forge-put say",
 	"say-after say",
+	"say-after say compact",
 	"say-after say put reply",
 	"say-after ghost say",
 	"say-after say-after ghost",

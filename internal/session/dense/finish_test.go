@@ -29,9 +29,6 @@ func (w *world) finish() {
 	all := append(slices.Clone(w.nodes), mixed)
 	w.restoreFreedValues(all)
 	w.checkAgreement(all)
-	if len(w.ops) == 0 {
-		return
-	}
 	w.checkAllIsApplied(all)
 	w.checkListedBehindAllThatWasSeen()
 

@@ -38,7 +38,7 @@ func (w *world) freeReplacedValues(n *node) {
 // restoreFreedValues gives nodes that have all ops those back that they want. They first get what one of them still
 // has, and must agree. Then they get the rest as its authors wrote it.
 func (w *world) restoreFreedValues(nodes []*node) {
-	if !w.plan.has("free") || len(w.ops) == 0 {
+	if !w.plan.has("free") {
 		return
 	}
 	w.law = "nodes agree after they have freed replaced values"

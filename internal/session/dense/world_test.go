@@ -79,6 +79,9 @@ func run(p plan, further []law, trace *strings.Builder) (failed *failure) {
 			}
 		}
 	}
+	if len(w.ops) == 0 {
+		return nil
+	}
 	w.finish()
 	for _, l := range further {
 		w.law = l.name

@@ -2,14 +2,10 @@ package enginetest
 
 import (
 	"fmt"
-	"slices"
 	"testing"
 	"time"
 
-	"pgregory.net/rapid"
-
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/session/merge"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -73,69 +69,4 @@ func Summary(r *Replica) string {
 		}
 	}
 	return fmt.Sprintf("%s %s %s %q %s %v", doc.Context, doc.State, Contents(r.Messages("s", session.Query{})), r.Text("s", "doc"), expiry, lost)
-}
-
-// ItemAction draws an action whose merge depends on the order of writes.
-func (h *History) ItemAction() session.Action {
-	pick := func(list ...string) string { return rapid.SampledFrom(list).Draw(h.T, "pick") }
-	switch rapid.IntRange(0, 7).Draw(h.T, "action") {
-	case 0, 1:
-		return Patch(fmt.Sprintf(pick(`{"a":%s}`, `{"a":{"b":%s}}`, `{"n":%s}`, `{"a":%s,"t":null}`), pick(h.Value(), "null")))
-	case 2:
-		return Adjustment(session.CounterAdd, "/n", "")
-	case 3:
-		return Adjustment(session.SetInsert, "/t", pick("1", "2"))
-	case 4:
-		return Adjustment(session.SetRemove, "/t", pick("1", "2"))
-	case 5:
-		return session.EditMessage{ID: "m", Content: []byte(h.Value()), Metadata: []byte(pick("", "{}"))}
-	case 6:
-		return session.SetExpiry{In: time.Duration(rapid.IntRange(1, 3).Draw(h.T, "hours")) * time.Hour}
-	}
-	return session.Move{To: pick("active", "paused", "ended", "reopened")}
-}
-
-// StoredItems lists the items of the session "s" as cell and dot, sorted; see [merge.Cell].
-func StoredItems(t *rapid.T, r *Replica) (items []string) {
-	m, err := session.HeadAt(r.Tx, Space, "s")
-	if err != nil {
-		t.Fatal(err)
-	}
-	l, err := session.LeavesAt(r.Tx, Space, "s", m)
-	e, err2 := session.EditsAt(r.Tx, Space, "s", "m")
-	if err != nil || err2 != nil {
-		t.Fatal(err, err2)
-	}
-	add := func(c merge.Cell, dot vclock.Dot) { items = append(items, fmt.Sprint(c, dot)) }
-	for path, reg := range l.Registers {
-		for _, v := range reg.Values {
-			add(merge.Cell{Kind: session.RecRegister, Name: path}, v.Dot)
-		}
-	}
-	for path, counter := range l.Counters {
-		for _, a := range counter.Additions {
-			add(merge.Cell{Kind: session.RecCounter, Name: path}, a.Dot)
-		}
-	}
-	for path, set := range l.Sets {
-		for _, element := range set.Elements {
-			for _, dot := range element.Dots {
-				add(merge.Cell{Kind: session.RecSet, Name: path, Part: string(element.Value)}, dot)
-			}
-		}
-	}
-	for _, v := range e.Content.Values {
-		add(merge.Cell{Kind: session.RecEdits, Name: "m", Part: merge.PartContent}, v.Dot)
-	}
-	for _, v := range e.Metadata.Values {
-		add(merge.Cell{Kind: session.RecEdits, Name: "m", Part: merge.PartMetadata}, v.Dot)
-	}
-	for _, move := range m.Life.Moves {
-		add(merge.Cell{Kind: session.RecHead, Part: merge.PartState}, move.Dot)
-	}
-	for _, d := range m.Deadlines {
-		add(merge.Cell{Kind: session.RecHead, Part: merge.PartDeadline}, d.Dot)
-	}
-	slices.Sort(items)
-	return items
 }

@@ -52,7 +52,7 @@ func Label(tx session.Tx, env build.Env, cmd *session.Command, m *session.Head, 
 	if err := env.Emit(op); err != nil {
 		return session.Written{}, fmt.Errorf("write op %v: %w", op.Dot, err)
 	}
-	e := erasing{tx: tx, env: env, space: cmd.Space, left: erasureBatch, ops: []session.Op{op}}
+	e := erasing{tx: tx, env: env, space: cmd.Space, left: ErasureBatch, ops: []session.Op{op}}
 	if err := e.dropEverywhereNote(cmd.Key, x.Label); err != nil {
 		return session.Written{}, err
 	}

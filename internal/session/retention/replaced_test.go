@@ -3,18 +3,14 @@ package retention_test
 import (
 	"bytes"
 	"errors"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
-	"pgregory.net/rapid"
-
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/enginetest"
-	"github.com/causeway-sync/causeway/internal/session/merge"
 	"github.com/causeway-sync/causeway/internal/session/retention"
 	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/vclock"
@@ -49,25 +45,6 @@ func eachOp(r *enginetest.Replica, visit func(session.Op, session.Record)) {
 			visit(op, rec)
 		}
 	}
-}
-
-// fetchWanted takes the ops that the replica wants back from those that have them, and reports whether it got any.
-func fetchWanted(r *enginetest.Replica, from []*enginetest.Replica) (got bool) {
-	eachOp(r, func(op session.Op, rec session.Record) {
-		wanted, err := retention.WantedBack(r.Tx, enginetest.Space, op.Dot)
-		for i := 0; i < len(from) && wanted && op.Freed() && err == nil; i++ {
-			var theirs session.Record
-			if op, theirs, err = session.OpAt(from[i].Tx, enginetest.Space, op.Dot); err == nil && !op.Freed() {
-				rec.Hollow, rec.Bytes, got = false, theirs.Bytes, true
-				err = errors.Join(session.DropRecord(r.Tx, enginetest.Space, op.Dot), session.PutRecord(r.Tx, enginetest.Space, op.Dot, rec),
-					merge.Rebuild(r.Tx, enginetest.Space, "s"))
-			}
-		}
-		if err != nil {
-			r.TB.Fatal(err)
-		}
-	})
-	return got
 }
 
 func TestWhatIsFreed(t *testing.T) {
@@ -138,58 +115,6 @@ func TestKeyOfFreedOpStaysUntilTheErasure(t *testing.T) {
 	eachOp(a, func(op session.Op, rec session.Record) {
 		if bytes.Contains(rec.Bytes, []byte("order-17")) {
 			t.Errorf("op %v has its key after the erasure", op.Dot)
-		}
-	})
-}
-
-// Replicas free ops at any moment, between requests, late retries and partial exchanges. In the end they agree. If they
-// can get the ops that they want back, they also agree with a replica that has freed nothing.
-func TestFreeingChangesNoState(t *testing.T) {
-	t.Parallel()
-	rapid.Check(t, func(rt *rapid.T) {
-		h, whole := &enginetest.History{T: rt}, enginetest.NewReplica(t, "whole")
-		for i := range 3 {
-			h.Rs = append(h.Rs, enginetest.NewReplica(t, fmt.Sprintf("n%d", i)))
-		}
-		h.Rs[0].Do("s", session.OpenSession{Context: []byte(`{"a":0}`)})
-		enginetest.SyncAll(h.Rs...)
-		whole.PullAll(h.Rs[0])
-		var sent []session.Command
-		for range rapid.IntRange(10, 60).Draw(rt, "steps") {
-			r := rapid.SampledFrom(h.Rs).Draw(rt, "replica")
-			r.Wall += uint64(rapid.IntRange(0, 40).Draw(rt, "wait"))
-			cmd := session.Command{Session: "s", Actor: "ann"}
-			switch kind := rapid.IntRange(0, 7).Draw(rt, "kind"); {
-			case kind == 0:
-				freeAll(r)
-				continue
-			case kind == 1:
-				r.Pull(rapid.SampledFrom(h.Rs).Draw(rt, "from"), rapid.SampledFrom(h.Rs).Draw(rt, "of").Origin, rapid.IntRange(1, 9).Draw(rt, "limit"))
-				continue
-			case kind < 4 && len(sent) > 0:
-				cmd = rapid.SampledFrom(sent).Draw(rt, "retry")
-			case kind == 4:
-				cmd.Do = h.ItemAction()
-			default:
-				cmd.Key, cmd.Request, cmd.Do = h.Value(), session.Digest{1}, h.ItemAction()
-				sent = append(sent, cmd)
-			}
-			_, _ = r.Try(cmd) // a refusal is fine
-			whole.Pull(r, r.Origin, -1)
-		}
-		enginetest.SyncAll(h.Rs...)
-		for _, all := range [][]*enginetest.Replica{h.Rs, append(slices.Clone(h.Rs), whole)} {
-			for slices.ContainsFunc(all, func(r *enginetest.Replica) bool { return fetchWanted(r, all) }) {
-			}
-			for _, r := range all {
-				if r.Digest("s") != all[0].Digest("s") || r.Dump("s") != all[0].Dump("s") {
-					rt.Fatalf("%s has\n%v\nand %s has\n%v", r.Origin, enginetest.StoredItems(rt, r), all[0].Origin, enginetest.StoredItems(rt, all[0]))
-				}
-			}
-		}
-		freeAll(h.Rs[1])
-		if err := merge.Rebuild(h.Rs[1].Tx, enginetest.Space, "s"); err != nil || h.Rs[1].Digest("s") != whole.Digest("s") {
-			rt.Fatalf("a rebuild has changed the session: %v", err)
 		}
 	})
 }

@@ -1,5 +1,0 @@
-package contexts
-
-// Private names that the external tests use.
-
-var PatchLeaves = patchLeaves

@@ -1,5 +1,0 @@
-package erase
-
-// Private names that the external tests use.
-
-const ErasureBatch = erasureBatch
