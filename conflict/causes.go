@@ -31,6 +31,11 @@ func (h *Hearsay) Covers(m *Causes) bool {
 	return !m.Seen.Covers(h.Of) && (m.Stamp.Compare(h.Before) < 0 || slices.ContainsFunc(m.Puts, h.Version.Covers))
 }
 
+// Contests reports whether the client had seen a retried message, although the put that is shown of it came after the hearsay.
+func (h *Hearsay) Contests(m *Causes) bool {
+	return len(m.Puts) > 1 && m.Seen.Covers(h.Of) && slices.ContainsFunc(m.Puts[1:], h.Version.Covers)
+}
+
 // SortByCauses returns the indexes of the messages in the order of the listing. Where causes decide nothing, the
 // messages keep the order in which they are given.
 //
@@ -53,7 +58,7 @@ func SortByCauses(messages []Causes, hearsay []Hearsay) (order []int, cyclic boo
 	for _, h := range hearsay {
 		open := openHearsay{Hearsay: h, left: len(messages)}
 		for _, i := range retried {
-			if m := &messages[i]; m.Seen.Covers(h.Of) && slices.ContainsFunc(m.Puts[1:], h.Version.Covers) {
+			if h.Contests(&messages[i]) {
 				open.contested, c.cyclic = append(open.contested, i), true
 			}
 		}

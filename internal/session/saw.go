@@ -11,8 +11,6 @@ import (
 
 // Saw says that the author of a message had seen more than the node that stored it. No node waits for these messages.
 // Once they are here, they are listed first; see merge/listing.go.
-//
-// It is an op of its own, because release 0.7.0 keeps an unknown op, but drops an unknown field when it empties an op.
 type Saw struct {
 	// Version covers puts of the messages that the author had seen.
 	Version vclock.Vector

@@ -186,7 +186,7 @@ func (a *applier) arrange(stem *session.Stem, list []*placed) error {
 			return fmt.Errorf("place message %s: %w", p.id, err)
 		}
 	}
-	a.setListingStep(func() error { return a.sortBehind(stem.Segments) })
+	a.setListingStep(func() error { return a.sortBehind(stem.Last()) })
 	m := a.Head
 	m.Line, m.Messages = lineOf(list, stem.Runs(m.Line)), uint64(unread+len(list))
 	return a.findTail(list)

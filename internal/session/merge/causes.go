@@ -2,7 +2,6 @@ package merge
 
 import (
 	"errors"
-	"slices"
 
 	"github.com/causeway-sync/causeway/conflict"
 	"github.com/causeway-sync/causeway/internal/session"
@@ -118,26 +117,4 @@ func (r *causeReader) withCauses(seen vclock.Vector) (vclock.Vector, error) {
 		seen = seen.Merge(op.Deps)
 	}
 	return seen, nil
-}
-
-// seenByOtherPuts returns the slots of the messages of which seen covers a put, but not the one that is shown.
-func (a *applier) seenByOtherPuts(seen vclock.Vector) (slots []uint64, _ error) {
-	if !a.Head.PutAgain {
-		return nil, nil
-	}
-	several, err := session.ScanNamed(a.Tx, a.Op.Space, a.Op.Session, session.RecPuts, session.DotsDecoder)
-	if err != nil {
-		return nil, err
-	}
-	for _, id := range session.SortedKeys(several) {
-		if puts := several[id]; seen.Covers(puts[0]) || !slices.ContainsFunc(puts, seen.Covers) {
-			continue
-		}
-		at, _, err := session.LocateMessage(a.Tx, a.Op.Space, a.Op.Session, a.Head, id)
-		if err != nil {
-			return nil, err
-		}
-		slots = append(slots, at.Slot)
-	}
-	return slots, nil
 }

@@ -41,8 +41,9 @@ func (a *applier) cutOut(x *session.Remove, note *session.Scrub) (done bool, _ e
 	if err := m.LoadLine(a.Tx, a.Op.Space, a.Op.Session); err != nil {
 		return false, err
 	}
-	old := m.Line
-	a.setListingStep(func() error { return a.listSurvivors(old) })
+	if old := m.Line; len(list) > 0 {
+		a.setListingStep(func() error { return a.listSurvivors(old, list[0].slot) })
+	}
 	err := a.splitRuns(list)
 	for i := 0; i < len(m.Line.Runs) && err == nil; i++ {
 		if run := &m.Line.Runs[i]; gone[run.Parent] != nil {

@@ -53,9 +53,8 @@ func (a *applier) put(x *session.Put) error {
 	if a.unsorted, err = a.meetsTrunk(parent, known); err != nil {
 		return err
 	}
-	if m.Order() == session.Turns && (m.HasSeveralRuns() || m.Listing.HasSaw && m.PutAgain) {
-		tail := m.Tail.Slot
-		a.setListingStep(func() error { return a.listNew(parent, tail) })
+	if m.Order() == session.Turns && (m.HasSeveralRuns() || mayHaveCycle(m)) {
+		a.setListingStep(func() error { return a.listNew(parent) })
 	}
 	m.Messages++
 	m.Tail = session.Tail{Slot: a.slot, ID: id}
@@ -96,8 +95,8 @@ func (a *applier) putAgain(id string, at session.Location, parent uint64, root b
 	}
 	rank := session.RankOf(a.Op)
 	shown := rank.Compare(session.RankOf(&first)) <= 0
-	if m.Order() == session.Turns && (shown || m.Listing.HasSaw) {
-		step, err := a.listAgain(at.Slot, parent, shown)
+	if m.Order() == session.Turns && (shown || m.Listing.HasSaw || m.Listing.Cyclic) {
+		step, err := a.listAgain(at.Slot)
 		if err != nil {
 			return err
 		}

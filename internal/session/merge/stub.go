@@ -52,7 +52,7 @@ func ApplyStubBefore(s *session.Stub, tx session.Tx, space string, seq vclock.Se
 		return false, err
 	}
 	a := applier{Tx: tx, Head: m, Op: &session.Op{Space: space, Session: s.Session}}
-	tail, first := m.Tail.Slot, m.Slots+1
+	first := m.Slots + 1
 	for ; s.Applied < len(s.Rows) && s.Rows[s.Applied].Seq < seq; s.Applied++ {
 		row, rank := &s.Rows[s.Applied], conflict.Rank{Stamp: s.Rows[s.Applied].Stamp, Dot: s.Dot(s.Applied)}
 		if m.Line.Tip.Compare(rank) >= 0 {
@@ -76,7 +76,7 @@ func ApplyStubBefore(s *session.Stub, tx session.Tx, space string, seq vclock.Se
 		return false, err
 	}
 	m.HasStubs = true
-	if err := a.listRows(tail, first, s.Roots); err != nil {
+	if err := a.listRows(first, s.Roots); err != nil {
 		return false, err
 	}
 	if err := putRuns(tx, space, s.Session, m); err != nil {

@@ -2,6 +2,6 @@ package migrate
 
 import "github.com/causeway-sync/causeway/internal/session/merge"
 
-// listMessages stores the listing of each session whose tree has a message before one that its author had seen. Earlier
-// releases listed the tree. It runs before the node serves, because each write builds on the stored listing.
+// listMessages sorts the listing of each session anew. Releases before 0.8.0 listed the tree, and 0.8.0 could store a wrong
+// listing. It runs before the node serves, because each write builds on the stored listing.
 func listMessages(update Update) error { return changeSoundSessions(update.host(), merge.Relist) }

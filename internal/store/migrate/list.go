@@ -38,6 +38,7 @@ var all = list{
 	{number: 19, name: "note the content that was only hidden", inBackground: noteRedacted},
 	{number: 20, name: "index pinned messages", inBackground: indexPins},
 	{number: 21, name: "mark the conflicts of sessions", atStart: markConflicts},
+	{number: 22, name: "mend the order of messages", atStart: listMessages},
 }
 
 type list []migration
