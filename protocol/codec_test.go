@@ -62,7 +62,7 @@ func samples() []Message {
 		Detach{3},
 		DigestAsk{Node: "edge-1", Space: "s1", Session: "s-0", After: "s-1", Through: "s-9", Limit: 100, Each: true},
 		Digest{Node: "core-1", Space: "s1", Vector: v, Sum: Sum{4}, Sessions: 2, Next: "s-3",
-			Each: []SessionSum{{"s-2", v, Sum{5}}, {"s-3", vclock.Vector{}, Sum{}}}},
+			Each: []SessionSum{{Session: "s-2", Vector: v, Sum: Sum{5}}, {Session: "s-3"}}},
 		OpAsk{Feed: feedA, Seq: 12, Through: 15},
 		ClockAsk{Node: "edge-1", State: clocksync.StateHoldover, Alarm: clocksync.AlarmOffset, Known: true,
 			Off: -time.Hour, Bound: time.Millisecond, Drift: -20_000},

@@ -28,6 +28,7 @@ type Digest struct {
 	Sessions int
 	Next     string // of several: they end with this name; empty: with the space
 	Each     []SessionSum
+	Order    Sum // of the order in which the messages are listed; zero from a node of 0.8.0
 }
 
 // SessionSum is the digest of one of several sessions.
@@ -35,6 +36,7 @@ type SessionSum struct {
 	Session string
 	Vector  vclock.Vector
 	Sum     Sum
+	Order   Sum
 }
 
 // DigestSubject is where a core node hears a [DigestAsk]; [AllCores] reaches each.

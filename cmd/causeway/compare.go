@@ -71,10 +71,23 @@ func (s *side) look(ctx context.Context, space string) error {
 }
 
 // repair has the node look at a session, of which the other side says otherwise.
-func (s *side) repair(ctx context.Context, space, id string, other service.Digest) error {
-	body := rawjson.MustMarshal(map[string]string{"version": other.Version, "digest": other.Digest})
+func (s *side) repair(ctx context.Context, space, id string, ours, other service.Digest) error {
+	members := map[string]string{"version": other.Version, "digest": other.Digest}
+	if ordersDiffer(ours.Order, other.Order) {
+		members["order"] = other.Order
+	}
+	body := rawjson.MustMarshal(members)
 	path := client.Path(space, id, "/repair")
 	return s.c.Do(ctx, client.Call{Method: http.MethodPost, Path: path, Body: body}, nil)
+}
+
+// ordersDiffer reports whether two nodes list messages in different orders. A node of 0.8.0 sends no digest of the order, which
+// [compared] reports.
+func ordersDiffer(a, b string) bool { return a != "" && b != "" && a != b }
+
+// showAlike reports whether both nodes could read their sessions, and have the same state and order.
+func showAlike(a, b service.Digest) bool {
+	return a.Digest != "" && a.Digest == b.Digest && !ordersDiffer(a.Order, b.Order)
 }
 
 // gap is a run of ops that a node lacks.
@@ -113,7 +126,10 @@ type compared struct {
 	Pending   int          `json:"pending"`   // sessions that lack ops at one side, or are being written to
 	Lacks     []gap        `json:"lacks"`
 	Differing []difference `json:"differing"` // repaired or not; at most 1000
-	goal      vclock.Vector
+	// OrderUnchecked says that one of the nodes is too old to tell in which order it lists messages.
+	OrderUnchecked bool `json:"order_unchecked,omitempty"`
+
+	goal vclock.Vector
 }
 
 // comparison compares two nodes and has them repair what differs.
@@ -131,12 +147,13 @@ func (c *comparison) space(ctx context.Context, space string) (*compared, error)
 	}
 	for after := ""; ; {
 		a, b, err := c.runs(ctx, space, after)
-		if err == nil && (a.Digest == "" || a.Digest != b.Digest) {
+		if err == nil && !showAlike(a, b) {
 			err = c.each(ctx, out, after, a.Next)
 		}
 		if err != nil {
 			return out, err
 		}
+		out.OrderUnchecked = out.OrderUnchecked || a.Digest != "" && a.Order == "" || b.Digest != "" && b.Order == ""
 		out.Sessions += max(a.Sessions, b.Sessions)
 		if after = a.Next; after == "" {
 			break
@@ -213,7 +230,8 @@ func (c *comparison) each(ctx context.Context, out *compared, after, through str
 		}
 	}
 	for _, id := range slices.Sorted(maps.Keys(shown)) {
-		if both := shown[id]; both[0] == both[1] && both[0].Digest != "" {
+		a, b := shown[id][0], shown[id][1]
+		if a.Version == b.Version && a.Digest == b.Digest && a.Digest != "" && !ordersDiffer(a.Order, b.Order) {
 			continue
 		}
 		if err := c.session(ctx, out, id); err != nil {
@@ -272,7 +290,7 @@ func (c *comparison) judge(a, b service.Digest, lagging bool) (verdict, error) {
 	switch {
 	case a.Digest == "" || b.Digest == "":
 		return moving, nil
-	case a.Version == b.Version && a.Digest == b.Digest:
+	case a.Version == b.Version && showAlike(a, b):
 		return same, nil
 	case a.Version == b.Version:
 		return differs, nil
@@ -334,7 +352,7 @@ func (c *comparison) mend(ctx context.Context, space, id string, a, b service.Di
 		}
 		other := *step.other
 		other.Digest = cmp.Or(other.Digest, absentSession)
-		if err := step.at.repair(ctx, space, id, other); err != nil {
+		if err := step.at.repair(ctx, space, id, *step.ours, other); err != nil {
 			if ctx.Err() != nil {
 				return d, err
 			}
@@ -345,7 +363,7 @@ func (c *comparison) mend(ctx context.Context, space, id string, a, b service.Di
 		if a, b, err = c.both(ctx, space, id); err != nil {
 			return d, err
 		}
-		if a.Version == b.Version && a.Digest == b.Digest && a.Digest != "" {
+		if a.Version == b.Version && showAlike(a, b) {
 			d.Repaired = step.at.name
 			return d, nil
 		}

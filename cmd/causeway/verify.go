@@ -165,6 +165,9 @@ func (c *comparison) print(out io.Writer, one *compared) error {
 			text += "; besides, " + describeLacks(one)
 		}
 	}
+	if one.OrderUnchecked {
+		text += "; the order of messages was not compared, because one of the nodes is older than 0.9.0"
+	}
 	_, err := fmt.Fprintf(out, "%s: %s\n", plain(one.Space), plain(text))
 	return err
 }

@@ -244,6 +244,36 @@ func TestVerifyRepairs(t *testing.T) {
 	}
 }
 
+// One node lists a session by its tree, although an answer had to wait for another one. The state is the same at both nodes.
+func TestVerifyMendsTheOrderOfMessages(t *testing.T) {
+	t.Parallel()
+	edge, other := pair(t)
+	edge.write("c", session.OpenSession{})
+	for _, msg := range []struct{ id, parent string }{{"Q1", ""}, {"Q2", "Q1"}, {"A1", "Q1"}, {"A2", "Q2"}} {
+		edge.write("c", session.Append{Messages: []session.Draft{{ID: msg.id, Parent: &msg.parent, Role: "user", Content: []byte(`"x"`)}}})
+	}
+	other.fetch(edge)
+	want := edge.records("c")
+	err := edge.Update(t.Context(), func(tx session.Tx) error {
+		m, err := session.HeadAt(tx, "default", "c")
+		if err != nil {
+			return err
+		}
+		m.Line.Waits = nil
+		return session.PutHead(tx, "default", "c", m)
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	flags := []string{"--node", edge.url, "--with", other.url}
+	if got := verify(t, 1, append(flags, "--dry-run")...); got.Different != 1 || got.OrderUnchecked {
+		t.Errorf("dry run = %+v, want one session that differs", got)
+	}
+	if got := verify(t, 0, flags...); got.Repaired != 1 || fmt.Sprint(edge.records("c")) != fmt.Sprint(want) {
+		t.Errorf("verify = %+v and leaves the records %q, want one repair and %q", got, edge.records("c"), want)
+	}
+}
+
 // TestVerifyMeetsDamage: records that cannot be read are repaired because they are
 // read; verify waits for that.
 func TestVerifyMeetsDamage(t *testing.T) {

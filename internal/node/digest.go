@@ -68,7 +68,7 @@ func (n *Node) waiting(space string) (int, error) {
 // spaceDigest hashes a whole space.
 func (n *Node) spaceDigest(ctx context.Context, space string) (d service.Digest, err error) {
 	err = n.read(ctx, func(r session.Reader) error {
-		sum, sessions, err := views.SpaceDigest(r, space)
+		all, err := views.SpaceDigests(r, space)
 		if errors.Is(err, session.ErrHistoryAway) { // all of it would have to be fetched
 			return fmt.Errorf("digest of space %s: %w: compare by pages, as causeway verify does", space, session.ErrHistoryAway)
 		}
@@ -79,7 +79,8 @@ func (n *Node) spaceDigest(ctx context.Context, space string) (d service.Digest,
 		if err != nil {
 			return err
 		}
-		d = service.Digest{Space: space, Version: at.String(), Digest: hex.EncodeToString(sum[:]), Sessions: sessions}
+		d = service.Digest{Space: space, Version: at.String(), Digest: hexOf(all.Sum()), Order: hexOf(all.Order()),
+			Sessions: all.Sessions}
 		return nil
 	})
 	if err == nil {
@@ -104,12 +105,13 @@ func (n *Node) digest(ctx context.Context, ask protocol.DigestAsk) (d protocol.D
 // digestOf is what the API says of a digest.
 func digestOf(d protocol.Digest, id string) service.Digest {
 	told := service.Digest{
-		Node: d.Node, Space: d.Space, Session: id, Version: d.Vector.String(), Digest: hexOf(d.Sum), Next: d.Next}
+		Node: d.Node, Space: d.Space, Session: id, Version: d.Vector.String(), Digest: hexOf(d.Sum),
+		Order: hexOf(d.Order), Next: d.Next}
 	if id == "" {
 		told.Sessions = d.Sessions
 	}
 	for _, s := range d.Each {
-		one := service.SessionDigest{Session: s.Session, Version: s.Vector.String(), Digest: hexOf(s.Sum)}
+		one := service.SessionDigest{Session: s.Session, Version: s.Vector.String(), Digest: hexOf(s.Sum), Order: hexOf(s.Order)}
 		told.Each = append(told.Each, one)
 	}
 	return told
@@ -120,6 +122,15 @@ func hexOf(s protocol.Sum) string {
 		return ""
 	}
 	return hex.EncodeToString(s[:])
+}
+
+// parseSum reads what hexOf gave. member names the value in the error.
+func parseSum(member, digits string) (sum protocol.Sum, _ error) {
+	b, err := hex.DecodeString(digits)
+	if err != nil || len(b) != len(sum) {
+		return sum, fmt.Errorf("%s is not %d hex digits: %w", member, 2*len(sum), session.ErrInvalid)
+	}
+	return protocol.Sum(b), nil
 }
 
 // askDigest asks a core node, or whichever answers first.
@@ -188,8 +199,12 @@ func (n *Node) Repair(ctx context.Context, space, id string, other service.Diges
 	if theirs.Vector, err = vclock.ParseRecord(other.Version); err != nil {
 		return service.Digest{}, fmt.Errorf("version: %w: %w", session.ErrInvalid, err)
 	}
-	if _, err := hex.Decode(theirs.Sum[:], []byte(other.Digest)); err != nil || len(other.Digest) != 2*len(theirs.Sum) {
-		return service.Digest{}, fmt.Errorf("digest is not %d hex digits: %w", 2*len(theirs.Sum), session.ErrInvalid)
+	theirs.Sum, err = parseSum("digest", other.Digest)
+	if err == nil && other.Order != "" {
+		theirs.Order, err = parseSum("order", other.Order)
+	}
+	if err != nil {
+		return service.Digest{}, err
 	}
 	var changed bool
 	err = n.store.Update(ctx, store.Bulk, func(tx session.Tx) (err error) {

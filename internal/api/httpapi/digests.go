@@ -61,6 +61,8 @@ func readDigest(b []byte) (d service.Digest, err error) {
 			d.Version, err = rd.String(v, name)
 		case "digest":
 			d.Digest, err = rd.String(v, name)
+		case "order":
+			d.Order, err = rd.String(v, name)
 		default:
 			return parse.UnknownField(name)
 		}

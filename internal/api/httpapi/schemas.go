@@ -39,6 +39,7 @@ type (
 	repairSchema struct {
 		Version string `json:"version" doc:"of the other node's digest"`
 		Digest  string `json:"digest" doc:"of the other node"`
+		Order   string `json:"order,omitempty" doc:"of the other node"`
 	}
 	expirySchema struct {
 		In    string    `json:"in,omitempty" doc:"from now on, like 30m"`

@@ -67,11 +67,11 @@ func (r *Replica) Messages(sessionID string, q session.Query) []session.Message 
 
 func (r *Replica) Digest(sessionID string) string {
 	r.TB.Helper()
-	sum, err := views.StateDigest(r.Tx, Space, sessionID)
+	d, err := views.DigestsOf(r.Tx, Space, sessionID)
 	if err != nil {
-		r.TB.Fatalf("StateDigest(%s) at %s: %v", sessionID, r.Origin, err)
+		r.TB.Fatalf("DigestsOf(%s) at %s: %v", sessionID, r.Origin, err)
 	}
-	return fmt.Sprintf("%x", sum[:8])
+	return fmt.Sprintf("%x-%x", d.Sum[:8], d.Order[:4])
 }
 
 // Dump is everything that a client can see of a session.

@@ -2,6 +2,7 @@ package views
 
 import (
 	"bytes"
+	"cmp"
 	"crypto/sha256"
 	"encoding/binary"
 	"errors"
@@ -63,6 +64,33 @@ func StateDigest(r session.Reader, space, sessionID string) ([sha256.Size]byte, 
 	return d.sum(), nil
 }
 
+// OrderDigest hashes the order in which a session lists its messages. [StateDigest] has the order of the tree, from which the
+// listing follows. But each node keeps its listing up to date step by step, so only this digest shows that two nodes agree on it.
+// An unknown session gives ErrNoSession.
+func OrderDigest(r session.Reader, space, sessionID string) (sum [sha256.Size]byte, _ error) {
+	m, err := session.HeadAt(r, space, sessionID)
+	if err != nil || m == nil {
+		return sum, cmp.Or(err, session.ErrNoSession)
+	}
+	d := digester{h: sha256.New(), Reading: Read(r, space, sessionID, m)}
+	if m.Erased {
+		return d.sum(), nil
+	}
+	for at, err := range d.From(0, false) {
+		if err != nil {
+			return sum, err
+		}
+		e, err := session.LogEntryAt(r, space, sessionID, at.Slot)
+		if err != nil {
+			return sum, err
+		}
+		if e.Message {
+			d.part('m', session.PackDot(nil, e.Shown))
+		}
+	}
+	return d.sum(), nil
+}
+
 // digester hashes parts, each with its kind and the lengths of its pieces.
 type digester struct {
 	Reading
@@ -102,7 +130,7 @@ func (d *digester) context() error {
 var emptyBag = conflict.Counter{}.AppendBinary(nil)
 
 func (d *digester) messages() error {
-	d.tree = d.Head.Order() == session.Turns // release 0.7.0 has no listing, and must have the same digest
+	d.tree = d.Head.Order() == session.Turns // the listing has a digest of its own, so that this one is the same in all releases
 	for at, err := range d.From(0, false) {
 		if err != nil {
 			return err
@@ -204,12 +232,31 @@ type Digested struct {
 	Version  vclock.Vector
 	Messages uint64
 	Sum      [sha256.Size]byte // see [StateDigest]
+	Order    [sha256.Size]byte // see [OrderDigest]
 }
 
-// Append appends the session's input to a digest of several sessions.
-func (d *Digested) Append(b []byte) []byte {
-	return append(session.PackText(b, d.Session), d.Sum[:]...)
+// Combined hashes the digests of several sessions.
+type Combined struct {
+	Sessions int
+	state    hash.Hash
+	order    hash.Hash
 }
+
+// NewCombined returns the combination of no sessions.
+func NewCombined() *Combined { return &Combined{state: sha256.New(), order: sha256.New()} }
+
+// Add adds a session. The sessions must come in the order of their names.
+func (c *Combined) Add(d *Digested) {
+	c.state.Write(append(session.PackText(nil, d.Session), d.Sum[:]...))
+	c.order.Write(append(session.PackText(nil, d.Session), d.Order[:]...))
+	c.Sessions++
+}
+
+// Sum combines the results of [StateDigest].
+func (c *Combined) Sum() [sha256.Size]byte { return [sha256.Size]byte(c.state.Sum(nil)) }
+
+// Order combines the results of [OrderDigest].
+func (c *Combined) Order() [sha256.Size]byte { return [sha256.Size]byte(c.order.Sum(nil)) }
 
 // Digests yields the digests of a space's sessions by name, including erased and expired ones. The range excludes after and includes
 // through; either may be empty. For an unreadable session it yields the name and an error, and the caller may continue.
@@ -230,7 +277,7 @@ func Digests(r session.Reader, space, after, through string) iter.Seq2[Digested,
 			}
 			d := Digested{Session: name}
 			if err == nil {
-				d, err = digested(r, space, name)
+				d, err = DigestsOf(r, space, name)
 			}
 			if err != nil {
 				err = fmt.Errorf("digest of session %s: %w", name, err)
@@ -243,7 +290,8 @@ func Digests(r session.Reader, space, after, through string) iter.Seq2[Digested,
 	}
 }
 
-func digested(r session.Reader, space, name string) (Digested, error) {
+// DigestsOf returns both digests of a session. An unknown session gives ErrNoSession.
+func DigestsOf(r session.Reader, space, name string) (Digested, error) {
 	d := Digested{Session: name}
 	m, err := session.HeadAt(r, space, name)
 	if err == nil && m != nil {
@@ -252,19 +300,29 @@ func digested(r session.Reader, space, name string) (Digested, error) {
 	if err == nil {
 		d.Sum, err = StateDigest(r, space, name)
 	}
+	if err == nil {
+		d.Order, err = OrderDigest(r, space, name)
+	}
 	return d, err
 }
 
-// SpaceDigest combines the digests of all sessions of a space, erased ones
-// too, and counts them. It reads everything in the space.
-func SpaceDigest(r session.Reader, space string) (sum [sha256.Size]byte, sessions int, err error) {
-	h := sha256.New()
+// SpaceDigests combines the digests of all sessions of a space, erased ones too. It reads everything in the space.
+func SpaceDigests(r session.Reader, space string) (*Combined, error) {
+	all := NewCombined()
 	for d, err := range Digests(r, space, "", "") {
 		if err != nil {
-			return sum, 0, err
+			return nil, err
 		}
-		h.Write(d.Append(nil))
-		sessions++
+		all.Add(&d)
 	}
-	return [sha256.Size]byte(h.Sum(nil)), sessions, nil
+	return all, nil
+}
+
+// SpaceDigest returns one hash of both results of [SpaceDigests], and the number of sessions.
+func SpaceDigest(r session.Reader, space string) (sum [sha256.Size]byte, sessions int, err error) {
+	all, err := SpaceDigests(r, space)
+	if err != nil {
+		return sum, 0, err
+	}
+	return sha256.Sum256(all.order.Sum(all.state.Sum(nil))), all.Sessions, nil
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session/merge"
 )
 
-// A session that an earlier release listed as its tree gets the right order, and keeps its digest.
+// A session that an earlier release listed as its tree gets the right order, and the digests of a node that had it.
 func TestStoredSessionIsListedAsItWasSaid(t *testing.T) {
 	t.Parallel()
 	r := enginetest.NewReplica(t, "a")
@@ -19,6 +19,7 @@ func TestStoredSessionIsListedAsItWasSaid(t *testing.T) {
 		r.Do("s", session.Append{Messages: []session.Draft{draft}})
 	}
 	want := enginetest.Contents(r.Messages("s", session.Query{}))
+	digest := r.Digest("s")
 
 	m, err := session.HeadAt(r.Tx, enginetest.Space, "s")
 	if err != nil {
@@ -31,7 +32,9 @@ func TestStoredSessionIsListedAsItWasSaid(t *testing.T) {
 	if old := r.Messages("s", session.Query{}); old[2].ID != "A2" {
 		t.Fatalf("the earlier release lists %v, want A2 before A1", enginetest.IDsOf(old))
 	}
-	digest := r.Digest("s")
+	if r.Digest("s") == digest {
+		t.Fatal("the digests do not show the wrong order")
+	}
 
 	if _, err := merge.Relist(r.Tx, enginetest.Space, "s"); err != nil {
 		t.Fatal(err)

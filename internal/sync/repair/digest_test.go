@@ -71,10 +71,11 @@ func TestDigestRuns(t *testing.T) {
 		t.Errorf("the whole = %+v, want 7 sessions to the end", whole)
 	}
 	p.MustView(func(r session.Reader) error {
-		if sum, n, err := views.SpaceDigest(r, syncfixture.Space); sum != whole.Sum || n != 7 || err != nil {
-			t.Errorf("SpaceDigest = %x, %d, %v, want %x", sum, n, err, whole.Sum)
+		all, err := views.SpaceDigests(r, syncfixture.Space)
+		if err == nil && (all.Sum() != whole.Sum || all.Order() != whole.Order || all.Sessions != 7) {
+			t.Errorf("SpaceDigests = %x, %x, %d, want %+v", all.Sum(), all.Order(), all.Sessions, whole)
 		}
-		return nil
+		return err
 	})
 	if last := askDigest(p, protocol.DigestAsk{After: "s2", Through: "s4"}); last.Sessions != 2 || last.Next != "s4" {
 		t.Errorf("from s2 through s4 = %+v, want 2 sessions and to go on behind s4", last)

@@ -2,7 +2,6 @@ package repair
 
 import (
 	"cmp"
-	"crypto/sha256"
 	"errors"
 
 	"github.com/causeway-sync/causeway/internal/session"
@@ -22,7 +21,7 @@ func DigestOf(r session.Reader, ask protocol.DigestAsk) (d protocol.Digest, dama
 	if ask.Session == "" {
 		return digests(r, ask)
 	}
-	sum, err := views.StateDigest(r, ask.Space, ask.Session)
+	one, err := views.DigestsOf(r, ask.Space, ask.Session)
 	if errors.Is(err, session.ErrNoSession) {
 		return d, nil, nil
 	}
@@ -32,7 +31,7 @@ func DigestOf(r session.Reader, ask protocol.DigestAsk) (d protocol.Digest, dama
 	if d.Sessions = 1; damage != nil {
 		return d, damage, nil
 	}
-	d.Sum = sum
+	d.Sum, d.Order = one.Sum, one.Order
 	d.Vector, err = session.Vector(r, ask.Space, ask.Session)
 	return d, nil, err
 }
@@ -45,23 +44,23 @@ func digests(r session.Reader, ask protocol.DigestAsk) (d protocol.Digest, damag
 		}
 	}
 	limit := cmp.Or(ask.Limit, protocol.MaxDigests)
-	h, bytes, messages, anyAway := sha256.New(), 0, uint64(0), false
+	all, bytes, messages, anyAway := views.NewCombined(), 0, uint64(0), false
 	for one, err := range views.Digests(r, ask.Space, ask.After, ask.Through) {
 		bad, err := storeread.SplitDamage(err)
 		if err != nil {
 			return d, nil, err
 		}
 		if bad != nil {
-			one.Sum = protocol.Sum{}
+			one.Sum, one.Order = protocol.Sum{}, protocol.Sum{}
 		}
 		away := errors.Is(bad, session.ErrHistoryAway)
 		if anyAway = anyAway || away; !away { // contents are fetched for the digest of one session
 			damage = cmp.Or(damage, bad)
 		}
-		h.Write(one.Append(nil))
+		all.Add(&one)
 		if ask.Each {
-			d.Each = append(d.Each, protocol.SessionSum{Session: one.Session, Vector: one.Version, Sum: one.Sum})
-			bytes += len(one.Session) + len(one.Sum) + len(one.Version.AppendBinary(nil))
+			d.Each = append(d.Each, protocol.SessionSum{Session: one.Session, Vector: one.Version, Sum: one.Sum, Order: one.Order})
+			bytes += len(one.Session) + len(one.Sum) + len(one.Order) + len(one.Version.AppendBinary(nil))
 		}
 		d.Sessions++
 		messages += one.Messages
@@ -71,7 +70,7 @@ func digests(r session.Reader, ask protocol.DigestAsk) (d protocol.Digest, damag
 		}
 	}
 	if damage == nil && !anyAway {
-		h.Sum(d.Sum[:0])
+		d.Sum, d.Order = all.Sum(), all.Order()
 	}
 	return d, damage, nil
 }

@@ -25,7 +25,7 @@ func RebuildSession(tx session.Tx, space, id string) error {
 	return nil
 }
 
-// Reconcile rebuilds a session if another node's digest shows that our copy is wrong: the two have different state at
+// Reconcile rebuilds a session if another node's digest shows that our copy is wrong: the two have different state or order at
 // the same version, or the other session has ops that our store holds and our session lacks. Reconcile does nothing
 // if ops merely have not arrived yet. changed reports that the session's state is different afterwards.
 func Reconcile(tx session.Tx, id string, other protocol.Digest) (changed bool, err error) {
@@ -42,10 +42,11 @@ func Reconcile(tx session.Tx, id string, other protocol.Digest) (changed bool, e
 	for o, seq := range other.Vector.All() {
 		hidden = hidden || ours.Vector.At(o) < seq && seq <= held.At(o)
 	}
+	differs := ours.Sum != other.Sum || other.Order != protocol.Sum{} && ours.Order != other.Order
 	switch {
 	case damage == nil && hidden: // the session's log does not list those ops
 		err = replica.Rebuild(tx, other.Space, id)
-	case damage != nil || ours.Sum != other.Sum && ours.Vector.Compare(other.Vector) == vclock.Equal:
+	case damage != nil || differs && ours.Vector.Compare(other.Vector) == vclock.Equal:
 		err = RebuildSession(tx, other.Space, id)
 	default:
 		return false, nil
@@ -54,5 +55,5 @@ func Reconcile(tx session.Tx, id string, other protocol.Digest) (changed bool, e
 		return false, fmt.Errorf("rebuild session %s of %s: %w", id, other.Space, err)
 	}
 	now, damage, err := DigestOf(tx, ask)
-	return now.Sum != ours.Sum, cmp.Or(err, damage)
+	return now.Sum != ours.Sum || now.Order != ours.Order, cmp.Or(err, damage)
 }
