@@ -14,17 +14,27 @@ type StoredEdits struct {
 	Actor    string
 	Content  conflict.Register
 	Metadata conflict.Register
+	// Blanked says that an edit came without its text, because the message is redacted. The redaction has not arrived yet.
+	Blanked bool
 }
+
+// The first byte of a stored [StoredEdits].
+const (
+	storedEdited = iota
+	storedRedacted
+	storedBlanked
+)
 
 // Onto applies the edits or the redaction to msg.
 func (e *StoredEdits) Onto(msg *Message) {
 	if e.Redacted {
-		at := e.By.Stamp.Time()
-		msg.Content, msg.ToolCalls, msg.Metadata, msg.More = nil, nil, nil, nil
-		msg.Redacted, msg.EditedAt = true, &at
-		return
+		msg.EditedAt = new(e.By.Stamp.Time())
 	}
-	if msg.Redacted { // its put came without its text, and the redaction is on its way
+	// A node that is catching up can get a put or an edit without its text, ahead of the redaction. The text that the node has
+	// is outdated then, and the right one exists nowhere. The message has no EditedAt until the redaction arrives.
+	if e.Redacted || e.Blanked || msg.Redacted {
+		msg.Content, msg.ToolCalls, msg.Metadata, msg.More = nil, nil, nil, nil
+		msg.Redacted = true
 		return
 	}
 	var at time.Time
@@ -42,10 +52,14 @@ func (e *StoredEdits) Onto(msg *Message) {
 
 func (e *StoredEdits) Append(b []byte) []byte {
 	if e.Redacted {
-		b = PackDot(PackStamp(append(b, 1), e.By.Stamp), e.By.Dot)
+		b = PackDot(PackStamp(append(b, storedRedacted), e.By.Stamp), e.By.Dot)
 		return PackText(b, e.Actor)
 	}
-	return e.Metadata.AppendBinary(e.Content.AppendBinary(append(b, 0)))
+	form := byte(storedEdited)
+	if e.Blanked {
+		form = storedBlanked
+	}
+	return e.Metadata.AppendBinary(e.Content.AppendBinary(append(b, form)))
 }
 
 // AppendBinary appends the stored form of e to b.
@@ -63,8 +77,9 @@ func EditsAt(r Reader, space, session, id string) (StoredEdits, error) {
 
 func DecodeEdits(key, b []byte) (StoredEdits, error) {
 	p := Unpacker{Rest: b}
-	var e StoredEdits
-	if p.Byte() == 1 {
+	form := p.Byte()
+	e := StoredEdits{Blanked: form == storedBlanked}
+	if form == storedRedacted {
 		e.Redacted = true
 		e.By = conflict.Rank{Stamp: p.stamp(), Dot: p.Dot()}
 		e.Actor = p.Text()

@@ -8,6 +8,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/build"
 	"github.com/causeway-sync/causeway/internal/session/erase"
+	"github.com/causeway-sync/causeway/internal/session/merge"
 	"github.com/causeway-sync/causeway/internal/session/texts"
 	"github.com/causeway-sync/causeway/internal/session/transfer"
 	"github.com/causeway-sync/causeway/internal/session/views"
@@ -271,9 +272,21 @@ func checkPresent(cmd *session.Command, r session.Reader) error {
 }
 
 // sealVersion seals the version of an answer that may come back as a base.
-func sealVersion(w *session.Written, r session.Reader, cmd *session.Command, m *session.Head) (err error) {
-	if _, ok := cmd.Do.(session.EditText); ok {
-		w.Seal, err = m.Seal(r, cmd.Space, w.Version)
+//
+// The answer to a retry has the version of the first try. In a session with a hole, that version can name an op which this node
+// has never had. That is no damage, and the answer gets no seal.
+func sealVersion(w *session.Written, r session.Reader, cmd *session.Command, m *session.Head) error {
+	if _, edits := cmd.Do.(session.EditText); !edits {
+		return nil
 	}
-	return err
+	seal, lacks, err := m.SealAt(r, cmd.Space, w.Version)
+	if err != nil || lacks.IsZero() {
+		w.Seal = seal
+		return err
+	}
+	holes, err := merge.Holes(r, cmd.Space, cmd.Session)
+	if err != nil || holes.Covers(lacks) {
+		return err
+	}
+	return session.MissingError(session.OpKey(cmd.Space, lacks.Origin, lacks.Seq))
 }

@@ -344,7 +344,7 @@ func (a *applier) applyBody() error {
 
 // applyAgain applies the body of an op that is in the log, as a part of the present op.
 func (a *applier) applyAgain(op *session.Op, slot uint64) error {
-	again := applier{Tx: a.Tx, Head: a.Head, Op: op, slot: slot}
+	again := applier{Tx: a.Tx, Head: a.Head, Op: op, slot: slot, before: a.Head.Vector}
 	err := again.applyBody()
 	a.touched = append(a.touched, again.touched...)
 	return err

@@ -412,8 +412,10 @@ func (a *applier) fateOnArrival(known []session.KeyedCommand) (session.Fate, err
 // mergeReduced applies an op that is not intact.
 func (a *applier) mergeReduced() error {
 	x, puts := a.Op.Body.(session.Put)
-	switch _, edits := a.Op.Body.(session.Edit); {
-	case a.Op.Fate == session.Blanked && !edits:
+	switch edit, edits := a.Op.Body.(session.Edit); {
+	case a.Op.Fate == session.Blanked && edits:
+		return a.change(edit.Message, func(e *session.StoredEdits) { e.Blanked = !e.Redacted })
+	case a.Op.Fate == session.Blanked:
 		return a.applyBody()
 	case puts:
 		return a.own(&x)

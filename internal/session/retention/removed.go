@@ -186,23 +186,24 @@ func (s *scrubbing) fateBy(cause *session.Op, takes func(id string) bool, op *se
 	return fate, nil
 }
 
-// mayEditMissingMessage reports whether an op is an edit whose message may be in a hole of the session. Such an edit looks
-// removed, but it takes effect when the hole is filled. It is removed only if a removal had seen it, or names its message.
+// mayEditMissingMessage reports whether an op is an edit whose message may be in a hole of the session. An edit stays for as long
+// as its message does, and no removal here has seen a message that is missing. So such an edit only looks removed, and takes
+// effect when the hole is filled. The message is not missing if the log has a put of it that the edit had seen.
 func (s *scrubbing) mayEditMissingMessage(op *session.Op, id string) (bool, error) {
 	if _, edits := op.Body.(session.Edit); !edits || !s.Head.HasHoles {
 		return false, nil
 	}
-	for slot := s.Head.Removals.Slot; slot > 0; slot-- {
+	rec, _, err := session.RecordAt(s.tx, s.Space, op.Dot)
+	if err != nil {
+		return false, err
+	}
+	for slot := rec.Slot; slot > 0; slot-- {
 		s.left--
 		other, err := s.OpInSlot(slot)
 		if err != nil {
 			return false, err
 		}
-		removal, removes := other.Body.(session.Remove)
-		if !removes || op.Deps.Covers(other.Dot) { // an earlier removal took an earlier message with this id
-			continue
-		}
-		if slices.Contains(removal.Messages, id) || other.Deps.Covers(op.Dot) && removal.Takes()(id) {
+		if session.MessageID(&other) == id && op.Deps.Covers(other.Dot) {
 			return false, nil
 		}
 	}

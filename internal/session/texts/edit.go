@@ -170,6 +170,16 @@ func Replay(r session.Reader, cmd *session.Command, m *session.Head, done *sessi
 	if !ok || do.Base == nil && !do.Undo || len(done.Ops) == 0 || session.IsHollow(&done.Ops[0]) {
 		return nil
 	}
+	if m.HasHoles && do.Base != nil {
+		// The base of the first try can name an op that this node has never had. The edit is stored all the same.
+		_, lacks, err := m.SealAt(r, cmd.Space, *do.Base)
+		if err != nil {
+			return err
+		}
+		if !lacks.IsZero() {
+			do.Seal = ""
+		}
+	}
 	if err := checkSeal(&do, r, cmd.Space, m); err != nil {
 		return err
 	}
