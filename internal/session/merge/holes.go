@@ -38,7 +38,8 @@ func fillsHole(m *session.Head, r session.Reader, op *session.Op) (bool, error) 
 }
 
 // Release applies the waiting ops of a session, without the causes that are still missing. It rebuilds the session from
-// its log. If the session is erased, [Purge] is due again.
+// its log. If the session is erased, [Purge] is due again. If an edge has left messages of the session at the core, the error
+// wraps [session.ErrHistoryAway].
 func Release(tx session.Tx, space, sessionID string, waiting []vclock.Dot) error {
 	ops, err := opsOf(tx, space, sessionID, func(yield func(vclock.Dot, error) bool) {
 		for i := 0; i < len(waiting) && yield(waiting[i], nil); i++ {
@@ -50,6 +51,10 @@ func Release(tx session.Tx, space, sessionID string, waiting []vclock.Dot) error
 	if _, erased, _, err := session.ErasedAt(tx, space, sessionID); err != nil {
 		return err
 	} else if !erased { // else the order no longer matters, and the log may be purged
+		// The log has no entries for the messages of a stub. Without this check, those entries would count as damaged.
+		if err := nothingLeftOut(tx, space, sessionID, nil); err != nil {
+			return err
+		}
 		applied, err := opsOf(tx, space, sessionID, logged(tx, space, sessionID))
 		if err == nil {
 			ops, err = append(applied, ops...), forget(tx, space, sessionID)
