@@ -66,17 +66,19 @@ func (n *node) noteAhead(a *writes.Answer) {
 	}
 }
 
+const showsOwn = "a node shows what it has acknowledged (I6)"
+
 // checkOwnShown is an oracle: a node shows a session with all that it wrote to it ahead of its space, or not at all.
-// That holds across restarts, as long as no storage lost anything.
+// That holds across restarts, unless a fault has harmed the session.
 func (n *node) checkOwnShown(c *check.Call) {
 	wrote := n.wroteAhead[topic{c.Space, c.Session}]
-	if wrote.IsEmpty() || c.Do != check.Read || n.fell > 0 || n.clone != nil || n.remade > 0 || n.rotten {
+	if wrote.IsEmpty() || c.Do != check.Read {
 		return
 	}
-	n.w.judged["a node shows what it has acknowledged (I6)"]++
+	n.w.judged[showsOwn]++
 	shown, _ := versionOf(c.Seen.Version)
-	if (c.Seen.Gone == "unknown" || c.Seen.Gone == "" && !shown.Includes(wrote)) && len(n.w.lostIn(topic{c.Space, c.Session})) == 0 {
-		n.w.problem("a node shows what it has acknowledged (I6)", n.lane, "%s of %s is shown at %q, without %s",
+	if (c.Seen.Gone == "unknown" || c.Seen.Gone == "" && !shown.Includes(wrote)) && !n.exceptHarmed(showsOwn, topic{c.Space, c.Session}) {
+		n.w.problem(showsOwn, n.lane, "%s of %s is shown at %q, without %s",
 			c.Session, c.Space, c.Seen.Version, wrote)
 	}
 }

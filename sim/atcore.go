@@ -20,10 +20,9 @@ type promisedFile struct {
 }
 
 // checkReadable is an oracle for the moment at which a write gets level core. Every edge may be lost right then, so the
-// core nodes must have the write's ops, all ops that those follow, and the write's large values.
-func (w *world) checkReadable(n *node, ops []session.Op) {
+// core nodes must have the write's ops, all ops that those follow, and the write's large values. write is that of the last op.
+func (w *world) checkReadable(n *node, ops []session.Op, write *ledger.Write) {
 	last := &ops[len(ops)-1]
-	write := w.ledger.WriteOf(last)
 	if write == nil {
 		return
 	}
@@ -47,27 +46,34 @@ func (w *world) checkReadable(n *node, ops []session.Op) {
 // needsEdge reports whether an op that n holds has never reached a store or a stream of the core. It is false if a fault
 // may have taken the op from a stream.
 func (w *world) needsEdge(n *node, op *ledger.Op) bool {
-	return !op.AtCore && w.grew <= op.Write.At && !slices.ContainsFunc(w.cores, func(c *node) bool {
-		return max(c.lost, c.fell) > op.Write.At || w.holdsOp(n, c, op.Feed(), op.Dot.Seq)
-	})
+	if op.AtCore || w.grew > op.Write.At || slices.ContainsFunc(w.cores, func(c *node) bool { return w.holdsOp(n, c, op.Feed(), op.Dot.Seq) }) {
+		return false
+	}
+	lostSince := func(c *node) bool { return max(c.lost, c.fell) > op.Write.At }
+	return !(slices.ContainsFunc(w.cores, lostSince) && w.except(coreLostSince, op.Space, op.Dot))
 }
 
 // fileNeedsEdge reports whether no core node has a file, and none has lost its storage since the file was written.
 func (w *world) fileNeedsEdge(f protocol.File, written time.Duration) bool {
-	return !slices.ContainsFunc(w.cores, func(c *node) bool { return c.fell > written || c.holdsFile(f) })
+	if slices.ContainsFunc(w.cores, func(c *node) bool { return c.holdsFile(f) }) {
+		return false
+	}
+	return !(slices.ContainsFunc(w.cores, func(c *node) bool { return c.fell > written }) && w.except(coreLostSince, f.ID))
 }
 
 // checkValuesRemote is an oracle: two regions have the large values of a write that gets level remote.
-func (w *world) checkValuesRemote(n *node, files []protocol.File) {
+func (w *world) checkValuesRemote(n *node, files []protocol.File, written time.Duration) {
 	for _, f := range files {
-		regions := 0
+		regions, fallen := 0, 0
 		for _, a := range w.areas {
-			if a.copiesOf(f) > 0 || a.harmed() {
+			if a.copiesOf(f) > 0 {
 				regions++
+			} else if slices.ContainsFunc(a.cores, func(c *node) bool { return c.fell > written }) {
+				fallen++
 			}
 		}
 		w.judged["level remote means that two regions have it"]++
-		if regions < 2 {
+		if regions < 2 && !(regions+fallen >= 2 && w.except(coreLostSince, f.ID)) {
 			w.problem("level remote means that two regions have it", n.lane, "%d regions have the large value %.16s", regions, f.ID)
 		}
 	}

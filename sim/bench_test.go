@@ -14,7 +14,7 @@ func BenchmarkSwarm(b *testing.B) {
 	seed, events, simulated := uint64(0), uint64(0), time.Duration(0)
 	for b.Loop() {
 		seed++
-		r, err := sim.Run(generate.Draw(seed, generate.Shape{Cores: 3, Edges: 5}), seed, sim.Options{})
+		r, err := sim.Run(generate.Draw(seed, generate.Shape{}), seed, sim.Options{})
 		if err != nil {
 			b.Fatal(err)
 		}

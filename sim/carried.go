@@ -5,6 +5,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/writes"
+	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/sim/check"
 	"github.com/causeway-sync/causeway/sim/ledger"
 )
@@ -22,7 +23,7 @@ func (w *world) carriesCalls(cmd *session.Command, a *writes.Answer) bool {
 }
 
 // noteCarried is called in the transaction of a [session.CarryLate]. The calls have no answer until [node.carried].
-func (n *node) noteCarried(tx session.Reader, from topic, ops []session.Op) error {
+func (n *node) noteCarried(tx session.Reader, from topic, ops []session.Op, try *ledger.Try) error {
 	w := n.w
 	name, _ := session.NameOf(from.id)
 	id, err := session.Locate(tx, from.space, name)
@@ -35,6 +36,7 @@ func (n *node) noteCarried(tx session.Reader, from topic, ops []session.Op) erro
 	}
 	add := func(c check.Call) int {
 		c.ID, c.Begin, c.Client, c.Node, c.Space, c.Session, c.Carried = len(w.history.Calls), w.now, n.name, n.lane, from.space, id, true
+		c.Try, c.Tried = try.Number, try.At
 		w.history.Calls = append(w.history.Calls, c)
 		return c.ID
 	}
@@ -54,7 +56,7 @@ func (n *node) noteCarried(tx session.Reader, from topic, ops []session.Op) erro
 		if c.Do == check.Append && c.Values[0].Value == "" {
 			c.Values[0].Value = w.redactedValue(from, &ops[i], ops[i:])
 		}
-		n.carrying = append(n.carrying, carriedOp{add(c), ops[i]})
+		n.carrying = append(n.carrying, carriedOp{add(c), ops[i], try.Answer[i]})
 	}
 	return nil
 }
@@ -86,6 +88,7 @@ func (w *world) redactedValue(from topic, copied *session.Op, later []session.Op
 type carriedOp struct {
 	call int
 	op   session.Op
+	hash protocol.Hash
 }
 
 // callFor returns the call that would have written a copy. It returns false for an op without content.
@@ -123,7 +126,7 @@ func (n *node) carried(ops []session.Op) {
 	for _, copied := range n.carrying {
 		c := &w.history.Calls[copied.call]
 		c.Outcome, c.End = check.OK, w.now
-		w.noteOpsOf(copied.call, []session.Op{copied.op})
+		w.noteCall(copied.call, &copied.op, w.ledger.WriteOf(copied.hash))
 		w.facts["write_carried"]++
 	}
 	n.carrying = nil
@@ -140,6 +143,9 @@ func (n *node) checkAllCarried(end *session.Op) {
 	for _, op := range n.disk.holds.Wrote {
 		id := session.MessageID(&op.Op)
 		if id == "" || op.Space != end.Space || op.Session != end.Session || !end.Deps.Covers(op.Dot) || op.Write.Excuse != nil {
+			continue
+		}
+		if op != op.Write.Ops[0] { // the write was stored again, and is judged by its first op
 			continue
 		}
 		n.w.judged["what came too late is kept"]++

@@ -109,7 +109,7 @@ func (w *world) talkAndClear(n *node, clear bool) {
 // clearTheOldWay commits a clearing that begins the next session of the name. Only a [task] may call it.
 func (n *node) clearTheOldWay(id string) error {
 	cmd := session.Command{Space: "default", Session: id, Do: session.ClearSession{}}
-	host := writeHost{node: n, class: intake, to: topic{cmd.Space, id}, told: func(*writes.Answer) {}}
+	host := writeHost{node: n, class: intake, to: topic{cmd.Space, id}}
 	_, err := writes.Commit(host, true, func(tx session.Tx, rep *replica.Replica, now replica.Now) ([]writes.Answer, error) {
 		written, err := rep.WriteWith(oldclear.Run, tx, now, cmd)
 		a := writes.Answer{Written: written}

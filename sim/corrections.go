@@ -59,7 +59,7 @@ func (n *node) startWork(work func(*node)) {
 // writeOrSkip returns the ops of a command, or nil if the node has refused the command.
 func (n *node) writeOrSkip(id string, do session.Action) []session.Op {
 	cmd := session.Command{Space: "default", Session: id, Do: do}
-	out, err := writes.Write{Cmd: cmd}.Do(writeHost{node: n, class: forClient, to: topic{cmd.Space, id}, told: func(*writes.Answer) {}})
+	out, err := writes.Write{Cmd: cmd}.Do(writeHost{node: n, class: forClient, to: topic{cmd.Space, id}})
 	if err != nil {
 		n.w.mustBeCoded(n, codeOf(err), err)
 		return nil

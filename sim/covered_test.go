@@ -3,6 +3,7 @@ package sim_test
 import (
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/causeway-sync/causeway/sim/generate"
 	"github.com/causeway-sync/causeway/sim/plan"
@@ -12,9 +13,9 @@ import (
 func TestSeedsReachCoveredFeeds(t *testing.T) {
 	t.Parallel()
 	const mostRuns = 8
-	shape := generate.Shape{Cores: 3, Edges: 3}
+	shape := generate.Shape{Cores: 3, Edges: 3, Length: 2 * time.Minute}
 	wanted := []string{"feed_covered", "ended_feed_grew", "covered_feed_forked", "checkpoint_lacking"}
-	for seed, runs := uint64(generate.LastAgelessSeed+1), 0; runs < mostRuns && len(wanted) > 0; seed++ {
+	for seed, runs := uint64(1), 0; runs < mostRuns && len(wanted) > 0; seed++ {
 		if !mayForkEndedFeed(generate.Draw(seed, shape)) {
 			continue
 		}

@@ -31,12 +31,12 @@ func (w *world) anyDestroyed() bool {
 	return slices.ContainsFunc(w.ledger.Writes(), func(l *ledger.Write) bool { return l.Latest(left) == nil })
 }
 
-// lostIn returns the first ops of the writes to a session that were given up, or of which faults have left no copy.
-func (w *world) lostIn(at topic) (lost []*session.Op) {
+// lostIn returns the writes to a session that were given up, or of which faults have left no copy.
+func (w *world) lostIn(at topic) (lost []*ledger.Write) {
 	left := w.remaining(w.ledger.Disputed())
 	for _, write := range w.ledger.Writes() {
 		if op := &write.Ops[0].Op; (topic{op.Space, op.Session}) == at && (write.Excuse != nil || write.Latest(left) == nil) {
-			lost = append(lost, op)
+			lost = append(lost, write)
 		}
 	}
 	return lost
@@ -44,7 +44,7 @@ func (w *world) lostIn(at topic) (lost []*session.Op) {
 
 // excuseLost is called when a node gives up the op under a key. The op is excused only if the plan has damaged it.
 func (w *world) excuseLost(key string) {
-	if lost := w.damagedOps[key]; lost != nil {
+	if lost, damaged := w.damagedOps[key]; damaged {
 		w.ledger.GiveUp(&w.history, lost)
 	}
 }
@@ -52,7 +52,8 @@ func (w *world) excuseLost(key string) {
 // excuseRetry reports whether a follower that got an op may get the op's retry as a new change, and counts that. The
 // plan must have damaged the op, and its author must have given it up.
 func (w *world) excuseRetry(space string, first vclock.Dot) bool {
-	if !w.gaveUp(space, first) || w.damagedOps[string(session.OpKey(space, first.Origin, first.Seq))] == nil {
+	_, damaged := w.damagedOps[string(session.OpKey(space, first.Origin, first.Seq))]
+	if !damaged || !w.gaveUp(space, first) {
 		return false
 	}
 	w.excusedInRun[ledger.RetryOfGivenUp.Name]++
@@ -85,7 +86,7 @@ func (w *world) excuseGrant(by string, others []string) bool {
 // An edge must have lost what it had stored, or a region what it knew of the owner. Cuts and crashes are no excuse.
 func (w *world) excuseDecider() bool {
 	forgot := func(n *node) bool {
-		return n.core == nil && (n.fell != 0 || n.rotten || n.clone != nil) || n.placed != w.firstMap
+		return n.core == nil && (n.fell != 0 || n.clone != nil || n.rottedIn(topic{"default", toolsName})) || n.placed != w.firstMap
 	}
 	lost := func(a *area) bool { return a.slotOf(arbiter.SpaceSlot("default")).lapses > 0 }
 	if !slices.ContainsFunc(w.nodes, forgot) && !slices.ContainsFunc(w.areas, lost) {

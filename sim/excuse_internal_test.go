@@ -141,4 +141,9 @@ func TestExcusesAreDocumented(t *testing.T) {
 			t.Errorf("the page lacks the row\n%s", row)
 		}
 	}
+	for _, e := range Exceptions() {
+		if row := "| `" + e.Name + "` | " + e.Says + " |"; !strings.Contains(string(page), row) {
+			t.Errorf("the page lacks the row\n%s", row)
+		}
+	}
 }

@@ -303,6 +303,7 @@ func (w *world) putBack(f *fault, n *node, copied *image) {
 		return
 	}
 	w.spareLastCopies(n)
+	defer n.noteLosses(n.allHeads())
 	n.disk.holds = copied.holds
 	n.latestTime = max(n.latestTime, copied.shown)
 	n.thawed = copied.process
@@ -330,8 +331,8 @@ func (w *world) clone(f *fault, n *node, copied *image) {
 	c.disk.mem, c.disk.identity, c.disk.moved = copied.mem.Clone(), copied.identity, f.noticed()
 	c.thawed, c.disk.holds, c.waitsSince = copied.process, copied.holds, maps.Clone(copied.waits)
 	c.putValuesBack(copied.values)
-	c.rotten = n.rotten
-	c.trouble("record_damaged", c.rotten)
+	c.rotted = slices.Clone(n.rotted)
+	c.trouble("record_damaged", c.rotten())
 	w.add(c)
 	n.clone = c
 	f.clones = append(f.clones, c)
@@ -382,7 +383,7 @@ func (w *world) rotBefore(n *node, key []byte) {
 
 // rot flips a bit of the record under a key.
 func (w *world) rot(n *node, key []byte) {
-	n.rotten = true
+	n.rotted = append(n.rotted, n.scopeOfDamage(key))
 	n.trouble("record_damaged", true)
 	w.rememberDamaged(n, key)
 	n.disk.mem.Rot(key, w.chance.disk)

@@ -187,7 +187,7 @@ func TestBitFlip(t *testing.T) {
 	w.writes(t, "edge-1")
 	w.pass(5 * time.Second)
 	w.strike(plan.Fault{Kind: plan.BitFlip, Nodes: []string{"edge-1"}, Class: "op"})
-	if !n.rotten {
+	if !n.rotten() {
 		t.Fatal("no bit was flipped")
 	}
 	for range 20 {

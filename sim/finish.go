@@ -71,5 +71,6 @@ func (w *world) result() *Result {
 	}
 	return &Result{Plan: w.plan, Impact: impact, Seed: w.seed, Hash: w.log.Hash(), Events: w.steps, Simulated: w.now,
 		Trace: w.log.Events(), History: w.history, Facts: w.facts, Judged: w.judged, Rates: w.net.measured(),
-		Problems: w.problems, Notes: w.notes, Excused: w.excused, Limits: w.reached()}
+		Problems: w.problems, Notes: w.notes, Excused: w.excused, Limits: w.reached(),
+		Exceptions: w.exceptions.counts(), Issues: w.issues.counts()}
 }

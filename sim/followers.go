@@ -234,7 +234,7 @@ func (f *follower) judgeOrder(n *node, c *session.Change, op *session.Op, lackin
 		reason = "early_cause_overdue"
 	case applied && (op.Session == session.ErasureSession || n.w.anyDestroyed()): // an erasure by label does not wait
 		reason = "early_cause_overdue"
-	case n.rotten || n.fell > 0 || n.remade > 0 || len(n.w.history.Resets) > 0 && applied:
+	case n.exceptHarmed(followedInOrder, topic{f.space, op.Session}):
 		reason = "early_after_repair"
 	}
 	if reason == "" {

@@ -65,7 +65,7 @@ func (w *world) checkLateIn(space string, kept map[string]bool) {
 		if !forgotten || wanted[op.Session] || held.Covers(op.Dot) {
 			return
 		}
-		write := w.ledger.WriteByHash(op, rec.Hash)
+		write := w.ledger.WriteOf(hashOf(rec))
 		id, ok := w.callOf[write]
 		if !ok || w.history.ExcusedCalls[id] || w.history.Calls[id].Outcome != check.OK {
 			return
@@ -84,7 +84,7 @@ func (w *world) checkLateIn(space string, kept map[string]bool) {
 }
 
 // redactedValues returns what a put or an edit said, if the op is blanked and a client may have redacted its message.
-func (w *world) redactedValues(op *session.Op) []string {
+func (w *world) redactedValues(op *session.Op) (values []string) {
 	message := session.MessageID(op)
 	if x, edits := op.Body.(session.Edit); edits {
 		message = x.Message
@@ -95,7 +95,14 @@ func (w *world) redactedValues(op *session.Op) []string {
 	if op.Fate != session.Blanked || message == "" || !slices.ContainsFunc(w.history.Calls, redacts) {
 		return nil
 	}
-	return w.ledger.WriteOf(op).Values()
+	// A late write is kept without its hash. After a fork, each op under its dot that is about this message is redacted with it.
+	for _, written := range w.ledger.OpsAt(op.Space, op.Dot) {
+		edit, _ := written.Body.(session.Edit)
+		if written.Session == op.Session && (session.MessageID(&written.Op) == message || edit.Message == message) {
+			values = append(values, written.Write.Values()...)
+		}
+	}
+	return values
 }
 
 // noteFreed tells the checkers if an op has come to the node without its values, or without its redacted text.

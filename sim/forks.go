@@ -2,7 +2,6 @@ package sim
 
 import (
 	"bytes"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -18,14 +17,9 @@ import (
 
 // The oracles for forks, and for the way in which a node heals a fork.
 
-// checkMayFork is an oracle: a feed forks only after a memory snapshot (I15).
-func (w *world) checkMayFork(lane, sign string) {
-	if len(w.thawed) == 0 {
-		w.problem("no fork without a memory snapshot (I15)", lane, "%s", sign)
-	}
-}
+const noFork = "no fork without a memory snapshot (I15)"
 
-// checkForkFacts applies [world.checkMayFork] to what the nodes have reported during the run.
+// checkForkFacts is an oracle: nodes report a fork only after a memory snapshot (I15).
 func (w *world) checkForkFacts() {
 	signs := []string{"equivocation", "fork_refused", "gave_way"}
 	if w.facts["session_forgotten"] == 0 { // else an edge may be unable to compare its feed with the core's, and assume a fork
@@ -35,8 +29,8 @@ func (w *world) checkForkFacts() {
 		}
 	}
 	for _, fact := range signs {
-		if w.facts[fact] > 0 {
-			w.checkMayFork("", fmt.Sprintf("%s was noticed %d times", fact, w.facts[fact]))
+		if w.facts[fact] > 0 && len(w.thawed) == 0 {
+			w.problem(noFork, "", "%s was noticed %d times", fact, w.facts[fact])
 		}
 	}
 }
@@ -92,8 +86,8 @@ func (w *world) headSeq(n *node, f protocol.Feed) (seq vclock.Seq) {
 
 // checkAgain is an oracle: what is taken out of feeds is made again, in its order,
 // says what it said, and names each other by new numbers. Before is all that the
-// node had written in the space.
-func (w *world) checkAgain(n *node, tx session.Reader, before []session.Op, done origins.Reissued) {
+// node had written in the space, and written has the write of each of those ops. The new ops enter the ledger as ops of those writes.
+func (w *world) checkAgain(n *node, tx session.Reader, before []session.Op, written map[vclock.Dot]*ledger.Write, done origins.Reissued) {
 	const promise = "what forked is made again as it was"
 	w.judged[promise]++
 	for _, cut := range done.Cut[min(1, len(done.Cut)):] { // the first forked, the others depend on it
@@ -108,6 +102,7 @@ func (w *world) checkAgain(n *node, tx session.Reader, before []session.Op, done
 		return
 	}
 	w.noteAgain(n, done.Grown)
+	n.disk.tried = nil // the transaction may run more than once
 	moved, last := map[vclock.Dot]vclock.Seq{}, map[vclock.Origin]vclock.Seq{}
 	for _, op := range readable(tx, done.Grown.Feed) {
 		i := slices.IndexFunc(left, func(old session.Op) bool {
@@ -121,6 +116,9 @@ func (w *world) checkAgain(n *node, tx session.Reader, before []session.Op, done
 		old := left[i]
 		left = slices.Delete(left, i, i+1)
 		moved[old.Dot] = op.Dot.Seq
+		if write := written[old.Dot]; write != nil {
+			n.disk.tried = append(n.disk.tried, write.StoredAgain(op, hashAt(tx, op.Space, op.Dot), n, n.starts))
+		}
 		id := session.MessageID(&old)
 		if got, want := ledger.TargetMessage(&op), ledger.TargetMessage(&old); session.MessageID(&op) != id || got != want || old.Dot.Seq < last[old.Dot.Origin] {
 			w.problem(promise, n.lane, "%v, which was %v, is message %q about %q, want %q about %q, or behind op %d",

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
@@ -60,13 +61,19 @@ func (n *node) checkRefilled(c *check.Call) {
 		return
 	}
 	for _, other := range n.area.cores {
-		if other != n && (other.fell > 0 || other.lost > 0 || other.rotten || !other.hasSession(c.Space, c.Session)) {
+		if other != n && !other.hasSession(c.Space, c.Session) {
 			return
 		}
 	}
 	n.w.judged["a node that is refilled denies no session"]++
 	for i := range n.w.history.Calls {
 		if o := &n.w.history.Calls[i]; o.Core && o.End < n.fell && o.Space == c.Space && o.Session == c.Session {
+			sourceHarmed := func(other *node) bool {
+				return other != n && (other.lost > 0 || other.lostOrRotted(topic{c.Space, c.Session}))
+			}
+			if slices.ContainsFunc(n.area.cores, sourceHarmed) && n.w.except(sessionHarmed, n.lane, c.ID) {
+				return
+			}
 			n.w.problem("a node that is refilled denies no session", n.lane, "%s of %s is denied; call %d had it at level core at %v",
 				c.Session, c.Space, i, o.End)
 			return

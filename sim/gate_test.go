@@ -3,9 +3,7 @@
 package sim_test
 
 import (
-	"fmt"
 	"maps"
-	"runtime/debug"
 	"slices"
 	"sync"
 	"testing"
@@ -17,17 +15,22 @@ var rareLaws = []string{
 	"damage is mended before a start (I20)", "forks are kept as evidence (I15)", "no live session is forgotten",
 }
 
-// TestGate runs the fixed seeds of testdata/gate.txt. Each must pass, or fail exactly as its line says. Together they
-// must judge every law but the rare ones.
+func addCounts(sum, counts map[string]int) {
+	for name, n := range counts {
+		sum[name] += n
+	}
+}
+
+// TestGate runs the plans in testdata/gate and the seeds of testdata/gate.txt. Each must pass, or fail exactly as its comment
+// says. Together they must judge every law but the rare ones.
 func TestGate(t *testing.T) {
-	defer debug.SetGCPercent(debug.SetGCPercent(800)) // as causeway sim explore does: a run makes little that lasts
-	defer debug.SetMemoryLimit(debug.SetMemoryLimit(3 << 30))
-	list := readSeeds(t, "gate.txt")
+	list := gateRuns(t)
 	var mu sync.Mutex // guards what follows
-	judged, excused, ran := map[string]int{}, map[string]int{}, 0
+	judged, excused, exceptions, issues := map[string]int{}, map[string]int{}, map[string]int{}, map[string]int{}
+	ran := 0
 	t.Run("seeds", func(t *testing.T) {
 		for _, s := range list {
-			t.Run(fmt.Sprint(s.seed), func(t *testing.T) {
+			t.Run(s.name, func(t *testing.T) {
 				t.Parallel()
 				r := s.run(t)
 				mu.Lock()
@@ -36,16 +39,14 @@ func TestGate(t *testing.T) {
 				for _, v := range r.Verdicts {
 					judged[v.Check] += v.Examined
 				}
-				for law, n := range r.Judged {
-					judged[law] += n
-				}
-				for name, n := range r.Excused {
-					excused[name] += n
-				}
+				addCounts(judged, r.Judged)
+				addCounts(excused, r.Excused)
+				addCounts(exceptions, r.Exceptions)
+				addCounts(issues, r.Issues)
 			})
 		}
 	})
-	t.Logf("%d of %d seeds ran; excused: %v", ran, len(list), excused)
+	t.Logf("%d of %d seeds ran; excused: %v; exceptions: %v; known issues: %v", ran, len(list), excused, exceptions, issues)
 	for _, law := range slices.Sorted(maps.Keys(judged)) {
 		t.Logf("%10d %s", judged[law], law)
 		if judged[law] == 0 && ran == len(list) && !slices.Contains(rareLaws, law) {

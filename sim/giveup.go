@@ -133,7 +133,7 @@ type standInWatch struct {
 }
 
 func (s *standInWatch) possible(n *node) bool {
-	s.seen = s.seen || n.rotten || n.disk.failed
+	s.seen = s.seen || n.rotten() || n.disk.failed
 	if commits := n.disk.mem.Commits(); !s.seen && commits >= s.from {
 		var space string
 		err := n.disk.mem.View(func(r session.Reader) (err error) {
@@ -197,11 +197,10 @@ func (w *world) rememberDamaged(n *node, key []byte) {
 			return err
 		}
 		w.rotted[rottedOp{n, protocol.FeedSeq{Feed: what.Op.Feed, Seq: what.Op.Seq}}] = rec.Chain
-		op, err := session.DecodeOp(rec.Bytes)
-		if err == nil {
-			w.damagedOps[string(key)] = &op
+		if rec.Bytes != nil {
+			w.damagedOps[string(key)] = hashOf(&rec)
 		}
-		return err
+		return nil
 	})
 	if err != nil && !errors.Is(err, session.ErrCorrupt) {
 		w.facts["excuse_unreadable"]++

@@ -70,13 +70,12 @@ func (n *node) checkNoRoom(refused error) {
 // checkWhole is an oracle: a space that was fetched just now has what all core nodes
 // showed before.
 func (n *node) checkWhole(c *plan.Call, begun time.Duration) {
-	if n.fell > 0 || n.clone != nil || n.w.anyFell() {
-		return
-	}
+	at := topic{c.Space, c.Session}
+	harmed := func(o *node) bool { return o.exceptHarmed("what is fetched is whole", at) }
 	n.look(func(r session.Reader) error {
 		n.w.judged["what is fetched is whole"]++
 		v, err := session.Vector(n.half.ahead.Over(r), c.Space, c.Session)
-		if err == nil && v.IsEmpty() {
+		if err == nil && v.IsEmpty() && !harmed(n) && !slices.ContainsFunc(n.w.cores, harmed) {
 			n.w.problem("what is fetched is whole", n.lane, "%s of %s is not there, and every core node showed it at %v",
 				c.Session, c.Space, begun)
 		}
@@ -87,10 +86,4 @@ func (n *node) checkWhole(c *plan.Call, begun time.Duration) {
 // shownByAll reports whether every core node shows a session.
 func (w *world) shownByAll(space, id string) bool {
 	return !slices.ContainsFunc(w.cores, func(c *node) bool { return !c.hasSession(space, id) })
-}
-
-// anyFell reports whether the storage of a core node, or its copy of a stream, has
-// ever lost something.
-func (w *world) anyFell() bool {
-	return slices.ContainsFunc(w.cores, func(c *node) bool { return c.fell > 0 || c.lost > 0 || c.rotten })
 }

@@ -1,10 +1,10 @@
 package sim
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/sim/ledger"
 	"github.com/causeway-sync/causeway/sim/plan"
@@ -14,33 +14,85 @@ import (
 // Departed implements [ledger.Node].
 func (n *node) Departed() bool { return n.gone }
 
-// noteTried is called in the transaction that writes ops. They enter the ledger when the disk has run it.
-func (d *disk) noteTried(tx session.Reader, ops []session.Op) {
+// hashOf returns the hash by which the ledger knows the op of a record.
+func hashOf(rec *session.Record) protocol.Hash {
+	if rec.Hollow || rec.Outline != nil {
+		return rec.Hash
+	}
+	return protocol.HashOp(rec.Bytes)
+}
+
+// hashAt returns the hash of the op that a store has under a dot. It is zero if the store has no readable op there, and the
+// ledger knows no op with that hash.
+func hashAt(r session.Reader, space string, dot vclock.Dot) protocol.Hash {
+	rec, held, err := session.RecordAt(r, space, dot)
+	if err != nil || !held || rec.Fold != nil {
+		return protocol.Hash{}
+	}
+	return hashOf(&rec)
+}
+
+// writeAt returns the write of the op that a store has under a dot, or nil. The store decides only where a feed has forked.
+func (w *world) writeAt(r session.Reader, space string, dot vclock.Dot) *ledger.Write {
+	if ops := w.ledger.OpsAt(space, dot); len(ops) == 1 {
+		return ops[0].Write
+	}
+	return w.ledger.WriteOf(hashAt(r, space, dot))
+}
+
+// noteTry is called in the transaction of a request, with its answer. The ops that the try has made enter the ledger when the
+// disk has run the transaction.
+func (d *disk) noteTry(tx session.Reader, a *writes.Answer) *ledger.Try {
+	n := d.n
+	try := n.w.ledger.BeginTry(n, n.starts, n.w.now)
+	for i := range a.Ops {
+		try.Answer = append(try.Answer, hashAt(tx, a.Ops[i].Space, a.Ops[i].Dot))
+	}
+	if a.Replayed || len(a.Ops) == 0 {
+		return try
+	}
+
+	// An answer does not list all ops of its try: not a [session.Saw], for one. So the try has made all that the feed has
+	// gained, back to the last op that the disk had committed before.
 	d.tried = nil
-	for i := range ops {
-		rec, ok, err := session.RecordAt(tx, ops[i].Space, ops[i].Dot)
-		if err != nil || !ok {
-			d.n.w.problem("what is written can be read", d.n.lane, "%v of %s is not in its own transaction: %v", ops[i].Dot, ops[i].Space, err)
+	space, dot := a.Ops[0].Space, a.Ops[len(a.Ops)-1].Dot
+	for ; dot.Seq > 0; dot.Seq-- {
+		hash := hashAt(tx, space, dot)
+		listed := slices.IndexFunc(a.Ops, func(op session.Op) bool { return op.Dot == dot })
+		if listed >= 0 && hash == (protocol.Hash{}) {
+			n.problem("what is written can be read", "%v of %s is not in its own transaction", dot, space)
 			continue
 		}
-		if !rec.Hollow {
-			rec.Hash = protocol.HashOp(rec.Bytes)
+		if listed >= 0 {
+			d.tried = append(d.tried, try.Made(a.Ops[listed], hash))
+			continue
 		}
-		d.tried = append(d.tried, ledger.NewOp(ops[i], rec.Hash, d.n, d.n.starts))
+		if slices.ContainsFunc(n.w.ledger.OpsAt(space, dot), d.holds.Has) {
+			break
+		}
+		op, _, err := session.OutlineAt(tx, space, dot)
+		if err != nil { // the record is older than this transaction: damaged, or folded
+			break
+		}
+		d.tried = append(d.tried, try.Made(op, hash))
 	}
+	slices.Reverse(d.tried)
+	for _, op := range d.tried {
+		op.Write.Misled = n.misled(op.Made())
+	}
+	return try
 }
 
 // noteWritten enters the ops of the transaction that the disk has just run.
 func (d *disk) noteWritten() {
 	w := d.n.w
 	for _, op := range d.tried {
-		op = w.ledger.Commit(op, w.now)
+		op = w.ledger.Commit(op)
 		op.AtCore = op.AtCore || d.n.core != nil
-		w.ledger.NoteOpsAhead(op, d.holds)
 		d.holds.Wrote = append(d.holds.Wrote, op)
-		w.judged["no fork without a memory snapshot (I15)"]++
-		if len(w.ledger.OpsAt(op.Space, op.Dot)) > 1 {
-			w.checkMayFork(d.n.lane, fmt.Sprintf("%v of %s is written a second time", op.Dot, op.Space))
+		w.judged[noFork]++
+		if w.ledger.UsedTwice(op.Space, op.Dot) && !w.thawed[op.Dot.Origin] {
+			d.n.problem(noFork, "%v of %s is written a second time, by try %d", op.Dot, op.Space, op.Write.Try)
 		}
 	}
 }

@@ -85,9 +85,6 @@ func (n *node) checkFormer(f *protocol.Frame) {
 	if n.hasSite() && !own(n.name, f.Origin) {
 		return
 	}
-	if slices.ContainsFunc(n.w.cores, func(c *node) bool { return c.fell > 0 }) {
-		return // it had told what it held
-	}
 	for _, e := range f.Entries {
 		l, err := n.w.listed(e.Bytes)
 		if err != nil {
@@ -99,6 +96,9 @@ func (n *node) checkFormer(f *protocol.Frame) {
 			if o == f.Origin || !own(n.name, o) || n.half.kept[former] || strings.Contains(string(o), laterOrigin) ||
 				slices.ContainsFunc(n.w.cores, func(c *node) bool { return n.w.headSeq(c, former) >= seq }) {
 				continue
+			}
+			if slices.ContainsFunc(n.w.cores, func(c *node) bool { return c.lostFeed(former) }) && n.w.except(coreLostFeed, former, seq) {
+				continue // it had told what it held
 			}
 			if n.hasSite() && f.Origin != n.origin && n.w.headSeq(n, former) < seq {
 				continue // a neighbour gave the op back without the one that it follows, which may be gone for good

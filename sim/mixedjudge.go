@@ -14,26 +14,21 @@ import (
 
 // mixedLog is what a node's ops say of the mixed session.
 type mixedLog struct {
-	applied  map[string]bool     // the ops, by [writtenAs]
-	keys     map[string]bool     // of those ops
-	again    map[string]bool     // the requests, by key, that were written again after a clearing
-	standIns map[vclock.Dot]bool // the ops that were given up
-	stored   []string            // the markers in the ops
-}
-
-// writtenAs names an op by what stays when the op is emptied, or stored again after a fork.
-func writtenAs(op *session.Op) string {
-	return fmt.Sprintf("%s %v %q", op.Dot.Origin.Node(), op.Stamp, op.ClientKey())
+	applied  map[*ledger.Write]bool // the writes of the ops
+	keys     map[string]bool        // of those ops
+	again    map[string]bool        // the requests, by key, that were written again after a clearing
+	standIns map[vclock.Dot]bool    // the ops that were given up
+	stored   []string               // the markers in the ops
 }
 
 func (n *node) mixedLog() *mixedLog {
-	l := &mixedLog{applied: map[string]bool{}, keys: map[string]bool{}, again: map[string]bool{}, standIns: map[vclock.Dot]bool{}}
+	l := &mixedLog{applied: map[*ledger.Write]bool{}, keys: map[string]bool{}, again: map[string]bool{}, standIns: map[vclock.Dot]bool{}}
 	n.eachOp("default", func(op *session.Op, rec *session.Record) {
 		if op.StandsIn() {
 			l.standIns[op.Dot] = true
 		} else if op.Session == mixedName && rec.Slot != 0 {
 			key, _, _ := strings.Cut(op.ClientKey(), "/")
-			l.applied[writtenAs(op)], l.keys[op.ClientKey()] = true, true
+			l.applied[n.w.ledger.WriteOf(hashOf(rec))], l.keys[op.ClientKey()] = true, true
 			l.again[key] = l.again[key] || op.Key != op.ClientKey()
 			l.stored = append(l.stored, mixedMarker.FindAllString(string(rec.Bytes), -1)...)
 		}
@@ -41,7 +36,7 @@ func (n *node) mixedLog() *mixedLog {
 	return l
 }
 
-func (l *mixedLog) has(op session.Op) bool { return l.applied[writtenAs(&op)] }
+func (l *mixedLog) has(write *ledger.Write) bool { return write != nil && l.applied[write] }
 
 // judgeMixed is an oracle: a marker that no request has removed is shown, and one that was removed is neither shown nor in an op.
 // It goes by the requests whose ops a node has, since other checks judge which ops may be lost.
@@ -66,7 +61,7 @@ func (w *world) judgeMixed() {
 				}
 				for _, marker := range try.removed {
 					touched[marker] = true
-					if !slices.ContainsFunc(try.ops, log.has) {
+					if !slices.ContainsFunc(w.ledger.AnsweredWith(try.ledger), log.has) {
 						continue
 					}
 					w.judged[removesWhatItSaw]++
@@ -75,6 +70,10 @@ func (w *world) judgeMixed() {
 					}
 					if why := w.mayOutlive(marker, try, log); why != nil {
 						excused[q.key+marker] = why
+						continue
+					}
+					if log.again[requestOf(marker)] {
+						w.issues.add(retryUndoesClearing, marker)
 						continue
 					}
 					w.problem(removesWhatItSaw, n.lane, "%s has removed %s, which %s still has (shown: %v)", q.key, marker, n.lane, slices.Contains(shown, marker))
@@ -101,17 +100,17 @@ func (w *world) judgeMixed() {
 	}
 }
 
+// requestOf returns the key of the request that has written a marker.
+func requestOf(marker string) string { return "mix" + strings.Trim(marker, "markz") }
+
 // mayOutlive returns the reason for which a node may still have a marker that a try has removed, or nil.
 func (w *world) mayOutlive(marker string, removal mixedTry, log *mixedLog) *ledger.Excuse {
-	for _, op := range removal.ops {
-		if why := w.lossOf(op, log); why != nil { // a part of the removal is lost
+	for _, write := range w.ledger.AnsweredWith(removal.ledger) {
+		if why := w.lossOf(write, log); why != nil { // a part of the removal is lost
 			return why
 		}
 	}
-	key := "mix" + strings.Trim(marker, "markz")
-	if log.again[key] {
-		return &ledger.WrittenAgain
-	}
+	key := requestOf(marker)
 	for _, try := range w.mixing[slices.IndexFunc(w.mixing, func(q *mixedRequest) bool { return q.key == key })].tries {
 		if slices.ContainsFunc(try.ops, func(op session.Op) bool { return w.changesLost(&op, log) }) {
 			return &ledger.FollowsGivenUp
@@ -120,12 +119,11 @@ func (w *world) mayOutlive(marker string, removal mixedTry, log *mixedLog) *ledg
 	return nil
 }
 
-// lossOf returns the reason for which a node lacks an op of the mixed session. It returns nil if the node has the op, or
+// lossOf returns the reason for which a node lacks a write to the mixed session. It returns nil if the node has the write, or
 // if the plan does not explain the loss.
-func (w *world) lossOf(op session.Op, log *mixedLog) *ledger.Excuse {
-	write := w.ledger.WriteOf(&op)
+func (w *world) lossOf(write *ledger.Write, log *mixedLog) *ledger.Excuse {
 	switch {
-	case log.has(op) || write == nil:
+	case log.has(write) || write == nil:
 		return nil
 	case write.Excuse != nil:
 		return write.Excuse
@@ -145,7 +143,8 @@ func (w *world) changesLost(op *session.Op, log *mixedLog) bool {
 			message = session.CallerOf(claim.Key)
 		}
 	}
-	return slices.ContainsFunc(w.lostIn(topic{op.Space, op.Session}), func(lost *session.Op) bool {
-		return !log.has(*lost) && (message != "" && session.MessageID(lost) == message || completes && lost.Dot == complete.Claim)
+	return slices.ContainsFunc(w.lostIn(topic{op.Space, op.Session}), func(write *ledger.Write) bool {
+		lost := &write.Ops[0].Op
+		return !log.has(write) && (message != "" && session.MessageID(lost) == message || completes && lost.Dot == complete.Claim)
 	})
 }

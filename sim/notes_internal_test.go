@@ -54,7 +54,7 @@ func TestAbsentIsNotDamaged(t *testing.T) {
 	w.writes(t, "edge-1")
 	w.pass(5 * time.Second)
 	n, c := w.byLane["edge-1"], w.cores[0]
-	c.rotten = true
+	c.rotted = []topic{{}}
 	h := w.ownHeads(n)[0]
 	if w.damaged(c, h.Feed, h.Seq) || w.damaged(c, h.Feed, h.Seq+1) {
 		t.Error("what is held, or absent, is taken for damaged")

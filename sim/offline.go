@@ -90,7 +90,7 @@ func (n *node) mustAnswer(t topic, err error) {
 	switch {
 	case err == nil, observe.Gone(err) != "":
 	case n.w.plan.History > 0 && errors.Is(err, session.ErrHistoryAway):
-	case n.rotten && errors.Is(err, session.ErrCorrupt):
+	case n.exceptDamage(err):
 	default:
 		n.w.problem(answersOffline, n.lane, "it has reported that it is in sync, and cannot read %s/%s without the core: %v", t.space, t.id, err)
 	}

@@ -51,17 +51,24 @@ func (w *world) checkRemote(n *node, id int, op *session.Op) {
 
 // checkCausesAtCore is an oracle: one region has an op that an edge acknowledges at level core, with all that it depends on.
 func (w *world) checkCausesAtCore(n *node, op *session.Op) {
-	if w.placed != nil && n.core == nil && len(w.thawed) == 0 && own(n.name, op.Dot.Origin) &&
-		!slices.ContainsFunc(w.areas, func(a *area) bool { return a.has(op.Space, op.Deps.With(op.Dot)) }) {
-		w.problem("level core means that the quorum has it (I1)", n.lane, "no region has %v of %s with its causes", op.Dot, op.Space)
+	version := op.Deps.With(op.Dot)
+	if w.placed == nil || n.core != nil || !own(n.name, op.Dot.Origin) ||
+		slices.ContainsFunc(w.areas, func(a *area) bool { return a.has(op.Space, version) }) {
+		return
 	}
+	for origin := range version.All() {
+		if w.thawed[origin] && w.except(feedResumed, op.Space, op.Dot) {
+			return
+		}
+	}
+	w.problem("level core means that the quorum has it (I1)", n.lane, "no region has %v of %s with its causes", op.Dot, op.Space)
 }
 
 // has reports whether the stores of a region have all ops of a version between them, or may have had them before a fault.
 func (a *area) has(space string, version vclock.Vector) bool {
 	for origin, seq := range version.All() {
-		if a.furthest(protocol.Feed{Space: space, Origin: origin}) < seq {
-			return a.harmed()
+		if f := (protocol.Feed{Space: space, Origin: origin}); a.furthest(f) < seq && !a.exceptHarmedFeed(f) {
+			return false
 		}
 	}
 	return true
@@ -82,9 +89,9 @@ func (n *node) handedOver(r protocol.FeedSeq) bool {
 	})
 }
 
-// harmed reports whether the plan has destroyed or damaged a store of the region.
-func (a *area) harmed() bool {
-	return slices.ContainsFunc(a.cores, func(c *node) bool { return c.fell > 0 || c.rotten })
+// exceptHarmedFeed reports whether the plan has destroyed or damaged ops of a feed in a store of the region, and counts that.
+func (a *area) exceptHarmedFeed(f protocol.Feed) bool {
+	return slices.ContainsFunc(a.cores, func(c *node) bool { return c.harmedFeed(f) }) && a.w.except(coreLostFeed, a.name, f)
 }
 
 // checkLag is an oracle: the lag that a node reports has at least the ops that no store of the other region has.
@@ -95,14 +102,19 @@ func (n *node) checkLag(shared []byte) {
 	}
 	for _, a := range n.w.areas {
 		lag, told := m.Report.Lags[a.name]
-		if !told || a.harmed() || len(n.w.thawed) > 0 || n.placed.Number != n.w.placed.Number || n.w.doomed(n.area) && len(n.w.signed) > len(n.w.maps.has) {
+		if !told || n.placed.Number != n.w.placed.Number || n.w.doomed(n.area) && len(n.w.signed) > len(n.w.maps.has) {
 			continue
 		}
 		var lacks uint64
 		for _, space := range n.w.spaces() {
 			for _, h := range n.headsIn(space) {
-				if n.placed.Holds(a.name, space) {
-					lacks += uint64(h.Seq - min(h.Seq, a.furthest(h.Feed)))
+				switch there := a.furthest(h.Feed); {
+				case there >= h.Seq || !n.placed.Holds(a.name, space):
+				case a.exceptHarmedFeed(h.Feed):
+				case n.w.thawed[h.Origin]:
+					n.w.except(feedResumed, a.name, h.Feed)
+				default:
+					lacks += uint64(h.Seq - there)
 				}
 			}
 		}

@@ -17,15 +17,8 @@ func TestRegionSeeds(t *testing.T) {
 	need.Full(t)
 	missing := []string{"op_crossed", "failed_over", "region_changed", "region_removed", "write_at_remote", "space_deleted", "session_forgotten",
 		"placements_merged", "removal_learned", "label_erased"}
-	seeds := []uint64{41, 111, 141} // a cursor of a deleted space; core nodes that refill it; a guest space during a failover
-	for seed := range uint64(30) {
-		seeds = append(seeds, seed+1)
-	}
-	for seed := range uint64(12) { // later seeds draw labels, and removed regions that come back
-		seeds = append(seeds, 2_000_001+seed)
-	}
-	for _, seed := range seeds {
-		p := generate.Draw(seed, generate.Shape{Cores: 3, Edges: 5, Regions: 3})
+	for seed := uint64(1); seed <= 36; seed++ {
+		p := generate.Draw(seed, generate.Shape{Regions: 3})
 		if err := scenario.Write(io.Discard, p); err != nil {
 			t.Errorf("seed %d: %v", seed, err)
 		}

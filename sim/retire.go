@@ -66,7 +66,10 @@ func (n *node) checkNothingLeft() {
 	n.w.judged[nothingLeftBehind]++
 	w := n.w
 	for _, op := range slices.Concat(n.disk.holds.Wrote, n.disk.holds.Received) {
-		if op.Write.Excuse == nil && !w.thawed[op.Dot.Origin] && len(op.Write.Ops) == 1 && w.needsEdge(n, op) && !n.lostInCrash(op) {
+		if op.Write.Excuse != nil || len(op.Write.Ops) > 1 || !w.needsEdge(n, op) || n.lostInCrash(op) {
+			continue
+		}
+		if !(w.thawed[op.Dot.Origin] && w.except(feedResumed, nothingLeftBehind, op.Space, op.Dot)) {
 			w.problem(nothingLeftBehind, n.lane, "it says that it has sent everything, and no core node has %v of %s", op.Dot, op.Space)
 			return
 		}

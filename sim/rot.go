@@ -15,7 +15,7 @@ import (
 // spareLastCopies is called before a node's disk is lost. Where that disk has the last readable copy of an op, it
 // undoes the damage of the other copies, as if those bits had never been flipped.
 func (w *world) spareLastCopies(n *node) {
-	if !slices.ContainsFunc(w.nodes, func(o *node) bool { return o.rotten }) {
+	if !slices.ContainsFunc(w.nodes, (*node).rotten) {
 		return
 	}
 	n.look(func(r session.Reader) error {

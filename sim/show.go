@@ -39,6 +39,11 @@ func (n *node) showThrough(view func(func(session.Reader) error) error, space, i
 		if s, err = observe.Session(&doc, msgs); err != nil {
 			return err
 		}
+		for i := range msgs {
+			if write := n.w.writeAt(r, space, msgs[i].Dot); write != nil {
+				s.Messages[i].Try = write.Try
+			}
+		}
 		return n.showTexts(r, &doc, s)
 	})
 	if err == nil {
@@ -77,7 +82,7 @@ func (n *node) ops(space string) ([]check.Op, error) {
 					}
 					o := l.shown
 					if l.op.Fate != session.Intact { // the checkers know a redacted op by its values
-						o.Values = n.w.ledger.WriteByHash(l.op, e.Hash).Values()
+						o.Values = n.w.ledger.WriteOf(e.Hash).Values()
 					}
 					if o.Carried && slices.Equal(o.Values, []string{""}) { // the copy of a redacted message; see redactedValue
 						o.Values = nil
@@ -165,13 +170,14 @@ func opOf(op *session.Op) check.Op {
 
 // final gives everything that a node shows in the end.
 func (n *node) final(spaces []string) (check.Final, error) {
-	f := check.Final{Node: n.lane, Unordered: n.rotten, Sessions: map[string]check.Seen{}, Digests: map[string]string{},
+	f := check.Final{Node: n.lane, Unordered: map[string]bool{}, Sessions: map[string]check.Seen{}, Digests: map[string]string{},
 		Ops: map[string][]check.Op{}, Backlog: map[string]int{}, Waiting: map[string]int{}}
 	for _, space := range spaces {
 		if !n.carries(space) {
 			continue
 		}
 		f.Spaces = append(f.Spaces, space)
+		f.Unordered[space] = n.rottedIn(topic{space: space}) && n.w.except(arrivalOrderRepaired, n.lane, space)
 		if err := n.finalOf(space, &f); err != nil {
 			return f, fmt.Errorf("space %s: %w", space, err)
 		}

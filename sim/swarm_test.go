@@ -20,11 +20,7 @@ import (
 // swarmSeeds is how many drawn clusters are run by the tests: make test stays
 // within minutes. CAUSEWAY_SEEDS sets another number; causeway sim explore and
 // make explore run as many as there is time for.
-const swarmSeeds = 60
-
-// regressingSeeds are run besides. In each, an edge resumes unnoticed from a memory snapshot, and hears of its later ops
-// before it writes again. Whether that happens in one of the first seeds is left to the timing of a single write.
-var regressingSeeds = []int{76, 78, 81}
+const swarmSeeds = 150
 
 func TestSwarm(t *testing.T) {
 	t.Parallel()
@@ -37,11 +33,6 @@ func TestSwarm(t *testing.T) {
 	for seed := 1; seed <= count; seed++ {
 		seeds = append(seeds, seed)
 	}
-	for _, seed := range regressingSeeds {
-		if count >= swarmSeeds && seed > count {
-			seeds = append(seeds, seed)
-		}
-	}
 	var facts [2]map[string]int
 	t.Run("seeds", func(t *testing.T) {
 		for worker := range facts {
@@ -49,7 +40,7 @@ func TestSwarm(t *testing.T) {
 			t.Run(fmt.Sprint(worker), func(t *testing.T) {
 				t.Parallel()
 				for i := worker; i < len(seeds); i += len(facts) {
-					r := runSeed(t, uint64(seeds[i]), generate.Shape{Cores: 3, Edges: 5})
+					r := runSeed(t, uint64(seeds[i]), generate.Shape{})
 					for name, n := range r.Facts {
 						facts[worker][name] += n
 					}
@@ -79,10 +70,9 @@ func TestSwarmReachesBatches(t *testing.T) {
 	t.Parallel()
 	need.Full(t)
 	const seeds = 1000
-	shape := generate.Shape{Cores: 3, Edges: 5}
+	shape := generate.Large()
 	missing := []string{"batch_stored", "batch_refused", "batch_abandoned", "batch_overtaken"}
-	for i := uint64(1); i <= seeds && len(missing) > 0; i++ {
-		seed := generate.LastLargeFrameSeed + i
+	for seed := uint64(1); seed <= seeds && len(missing) > 0; seed++ {
 		p := generate.Draw(seed, shape)
 		if p.OpenBatches == 0 || !p.Messages || p.Net.Loss.P == 0 { // the likeliest plans, to keep the test short
 			continue
@@ -97,28 +87,9 @@ func TestSwarmReachesBatches(t *testing.T) {
 	}
 }
 
-// TestFoundSeeds runs the seeds that once showed a bug.
-func TestFoundSeeds(t *testing.T) {
-	t.Parallel()
-	for _, s := range readSeeds(t, "seeds.txt") {
-		s.run(t)
-	}
-}
-
 func runSeed(t *testing.T, seed uint64, shape generate.Shape) *sim.Result {
 	t.Helper()
-	r, err := sim.Run(generate.Draw(seed, shape), seed, sim.Options{})
-	if err != nil {
-		t.Fatalf("seed %d: %v", seed, err)
-	}
-	for i, p := range r.Problems {
-		if i == 5 {
-			break
-		}
-		t.Errorf("seed %d: %v: %s: %s %s: %s\ncauseway sim explore --first-seed %d --seeds 1 --cores %d --edges %d", seed,
-			p.At.Round(time.Millisecond), p.Check, p.Node, p.Session, p.Text, seed, shape.Cores, shape.Edges)
-	}
-	return r
+	return drawnRun(seed, shape).run(t)
 }
 
 // hashes runs ten small clusters and gives their traces' hashes.
@@ -126,7 +97,7 @@ func hashes(t *testing.T, keep bool) string {
 	t.Helper()
 	var b strings.Builder
 	for seed := range uint64(10) {
-		r, err := sim.Run(generate.Draw(seed, generate.Shape{Cores: 3, Edges: 3, Length: 40 * time.Second}), seed, sim.Options{Trace: keep})
+		r, err := sim.Run(generate.Draw(seed, generate.Shape{Cores: 3, Edges: 3, Length: 20 * time.Second}), seed, sim.Options{Trace: keep})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -78,11 +78,11 @@ func (w *world) noteConflicts(r session.Reader, space string, conflicts []sessio
 		if err != nil {
 			return err
 		}
-		op, rec, err := session.OpAt(r, space, dot)
+		_, rec, err := session.OpAt(r, space, dot)
 		if err != nil {
 			return err
 		}
-		if write := w.ledger.WriteByHash(&op, rec.Hash); write != nil {
+		if write := w.ledger.WriteOf(hashOf(&rec)); write != nil {
 			write.InConflict = true
 		}
 	}

@@ -466,7 +466,7 @@ func simCommands() commandGroup {
 		details:  "A failure is reduced to a small scenario file that reproduces it.",
 		examples: []string{"causeway sim explore --minutes 10 --regions 2"},
 		flagGroups: []flagGroup{
-			{"Cluster", "cores edges regions length"},
+			{"Cluster", "cores edges regions length backlog"},
 			{"After a failure", "keep-going shrink save report"},
 		},
 	}, {

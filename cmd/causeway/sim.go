@@ -66,7 +66,10 @@ type simTotals struct {
 	Facts  map[string]int         `json:"facts"` // how often the machines noticed what
 	// Excused counts the acknowledged writes and the reads that were not judged, by reason.
 	Excused map[string]int `json:"excused"`
-	Limits  map[string]int `json:"limits"` // in how many seeds each limit of sync was reached
+	// Exceptions counts the broken laws that a fault of the plan explains, and Issues the known faults of the product, by name.
+	Exceptions map[string]int `json:"exceptions"`
+	Issues     map[string]int `json:"known_issues"`
+	Limits     map[string]int `json:"limits"` // in how many seeds each limit of sync was reached
 }
 
 // simExamined tells how much a check had to look at.
@@ -81,6 +84,7 @@ func (t *simTotals) add(r *sim.Result) {
 	t.SimulatedS += r.Simulated.Seconds()
 	if t.Checks == nil {
 		t.Checks, t.Facts, t.Excused = map[string]simExamined{}, map[string]int{}, map[string]int{}
+		t.Exceptions, t.Issues = map[string]int{}, map[string]int{}
 		t.Limits, t.Broken = map[string]int{}, map[uint64][]string{}
 	}
 	if r.Failed() {
@@ -107,6 +111,12 @@ func (t *simTotals) add(r *sim.Result) {
 	}
 	for name, n := range r.Excused {
 		t.Excused[name] += n
+	}
+	for name, n := range r.Exceptions {
+		t.Exceptions[name] += n
+	}
+	for name, n := range r.Issues {
+		t.Issues[name] += n
 	}
 }
 
@@ -236,6 +246,7 @@ func printVerdicts(w io.Writer, r *sim.Result) {
 	}
 	printLaws(w, r)
 	printExcused(w, r.Excused)
+	printExceptions(w, r.Exceptions, r.Issues)
 	if r.History.Settled > 0 {
 		fmt.Fprintln(w, "all nodes agreed in the end")
 	}
@@ -267,6 +278,20 @@ func printExcused(w io.Writer, counts map[string]int) {
 	for _, e := range ledger.Excuses() {
 		if n := counts[e.Name]; n > 0 {
 			fmt.Fprintf(w, "excused: %6d %-16s %s\n", n, e.Name, e.Says)
+		}
+	}
+}
+
+// printExceptions prints how often each exception to a law was applied, and how often each known issue was met.
+func printExceptions(w io.Writer, exceptions, issues map[string]int) {
+	for _, e := range sim.Exceptions() {
+		if n := exceptions[e.Name]; n > 0 {
+			fmt.Fprintf(w, "exception: %6d %-22s %s\n", n, e.Name, e.Says)
+		}
+	}
+	for _, e := range sim.KnownIssues() {
+		if n := issues[e.Name]; n > 0 {
+			fmt.Fprintf(w, "known fault: %4d %s: %s\n", n, e.Name, e.Says)
 		}
 	}
 }
@@ -373,10 +398,11 @@ func runSimExplore(ctx context.Context, args []string, std streams) error {
 	fs.Uint64Var(&e.first, "first-seed", 1, "first random seed to run")
 	fs.Uint64Var(&e.seeds, "seeds", 200, "number of seeds to run; unlimited if 0, or if only --minutes is given")
 	minutes := fs.Float64("minutes", 0, "stop after this many minutes (default: no time limit)")
-	fs.IntVar(&e.shape.Cores, "cores", 3, "number of core nodes: 1, 3 or 5")
+	fs.IntVar(&e.shape.Cores, "cores", 0, "number of core nodes: 1, 3 or 5 (default: drawn from the seed)")
 	fs.IntVar(&e.shape.Regions, "regions", 1, "maximum number of regions, 1 to 3; each has one core node, or as many as --cores")
-	fs.IntVar(&e.shape.Edges, "edges", 5, "number of edges")
-	fs.DurationVar(&e.shape.Length, "length", 0, "maximum simulated time during which faults occur (default: 2m)")
+	fs.IntVar(&e.shape.Edges, "edges", 0, "number of edges (default: drawn from the seed)")
+	fs.DurationVar(&e.shape.Length, "length", 0, "maximum simulated time during which faults occur (default: drawn from the seed)")
+	fs.BoolVar(&e.shape.Backlog, "backlog", false, "give each cluster a large backlog, which reaches the limits of sync")
 	fs.IntVar(&e.shrink, "shrink", 400, "number of runs to spend on reducing a failing scenario")
 	fs.StringVar(&e.save, "save", ".", "`DIR` directory for the scenario file of a failure")
 	fs.StringVar(&e.page, "report", "", "`FILE` write a report of the first failure to this HTML file")
@@ -388,12 +414,14 @@ func runSimExplore(ctx context.Context, args []string, std streams) error {
 		return err
 	}
 	switch {
-	case e.shape.Cores < 1 || e.shape.Cores > 5 || e.shape.Cores%2 == 0:
+	case given(fs, "cores") && !slices.Contains([]int{1, 3, 5}, e.shape.Cores):
 		return usagef("sim explore: --cores: got %d, want 1, 3 or 5", e.shape.Cores)
 	case e.shape.Regions < 1 || e.shape.Regions > 3:
 		return usagef("sim explore: --regions: got %d, want 1 to 3", e.shape.Regions)
-	case e.shape.Edges < 1 || e.shape.Edges > 200:
+	case given(fs, "edges") && (e.shape.Edges < 1 || e.shape.Edges > 200):
 		return usagef("sim explore: --edges: got %d, want 1 to 200", e.shape.Edges)
+	case e.shape.Backlog && e.shape.Regions > 1:
+		return usagef("sim explore: --backlog works only with one region")
 	case *minutes < 0 || e.shape.Length < 0:
 		return usagef("sim explore: --minutes and --length must not be negative")
 	case e.seeds == 0 && *minutes == 0:
@@ -406,7 +434,7 @@ func runSimExplore(ctx context.Context, args []string, std streams) error {
 	if *minutes > 0 {
 		e.until = began.Add(time.Duration(*minutes * float64(time.Minute)))
 	}
-	fmt.Fprintf(std.out, "seeds from %d, %d core nodes and %d edges\n", e.first, e.shape.Cores, e.shape.Edges)
+	fmt.Fprintf(std.out, "seeds from %d%s\n", e.first, e.shape.Flags())
 	totals, failed := e.search(ctx, max(*workers, 1))
 	totals.end(began)
 	if failed == nil {
@@ -446,6 +474,7 @@ func showTotals(w io.Writer, t *simTotals, asJSON bool) error {
 	}
 	fmt.Fprintln(w, "seeds that reached a limit:", strings.Join(reached, ", "))
 	printExcused(w, t.Excused)
+	printExceptions(w, t.Exceptions, t.Issues)
 	if len(t.Failed) > 0 {
 		fmt.Fprintln(w, "failed seeds:", t.Failed)
 	}
@@ -504,13 +533,7 @@ func (e *exploring) explain(ctx context.Context, std streams, failed *sim.Result
 	fmt.Fprintf(w, "seed %d broke a promise:\n", failed.Seed)
 	printProblems(w, failed)
 	small := sim.Shrink(failed, e.shrink, over(ctx))
-	again = fmt.Sprintf("causeway sim explore --first-seed %d --seeds 1 --cores %d --edges %d", failed.Seed, e.shape.Cores, e.shape.Edges)
-	if e.shape.Regions > 1 {
-		again += fmt.Sprintf(" --regions %d", e.shape.Regions)
-	}
-	if e.shape.Length > 0 {
-		again += fmt.Sprintf(" --length %v", e.shape.Length)
-	}
+	again = fmt.Sprintf("causeway sim explore --first-seed %d --seeds 1%s", failed.Seed, e.shape.Flags())
 	if small != failed {
 		name := filepath.Join(e.save, fmt.Sprintf("causeway-seed-%d.yaml", failed.Seed))
 		if err := errors.Join(os.MkdirAll(e.save, 0o755), save(name, scenario.Write, small.Plan)); err != nil {

@@ -17,7 +17,7 @@ from judge.pairs.batch import COPIES, run_batch
 from judge.pairs.cluster import Cluster
 from judge.pairs.coverage import Coverage
 from judge.pairs.draw import LIFE, draw, families, with_late_retry
-from judge.pairs.excuses import laws_and_excuses
+from judge.pairs.excuses import counted_as, laws_and_excuses
 from judge.pairs.fate import is_late_copy
 from judge.pairs.network import PORTS
 from judge.pairs.script import Script
@@ -93,7 +93,7 @@ class Run:
                 self.count["late copies"] += is_late_copy(step)
                 self.coverage.note(step)
             self.count.update({"judged: " + law: times for law, times in s.judged.items()})
-            self.count.update(f"excused: {excuse.value.reason} ({excuse.value.page})" for excuse, _ in s.excused)
+            self.count.update(counted_as(excuse) for excuse, _ in s.excused)
             for law in s.failures:
                 self.count["law " + law] += 1
                 if not any(f.explains(law, s) for f in self.findings):

@@ -1,6 +1,7 @@
 """Every exception that the laws make, with the words of the manual that state it.
 
 An excuse covers single writes, and the run's summary counts them. Each excuse has a seeded mistake in mistakes.py.
+Those in KNOWN_ISSUES are faults of the product, and the summary counts them as faults.
 """
 
 from collections import Counter
@@ -97,6 +98,26 @@ class Excuse(Enum):
     )
 
 
+# These excuses cover faults that a user can meet with default settings. The names are rows of KNOWN_ISSUES_PAGE.
+KNOWN_ISSUES = {
+    Excuse.UNKNOWN_COPY: "removal-misses-moved-copy",
+    Excuse.FORK_IN_CUT: "deleted-response-stays-in-copy",
+    Excuse.OWN_WORDS: "own-messages-left-out",
+    Excuse.NAMELESS_HISTORY: "resent-history-undoes-erasure",
+    Excuse.ONLY_RETRY_SAW: "retried-clearing-spares-message",
+    Excuse.LATER_LABEL: "concurrent-label-vanishes",
+}
+KNOWN_ISSUES_PAGE = "reference/known-issues.md"
+
+
+def counted_as(excuse: Excuse) -> str:
+    """The line of the summary under which the writes that an excuse covers are counted."""
+    if excuse in KNOWN_ISSUES:
+        return f"known fault: {KNOWN_ISSUES[excuse]} ({KNOWN_ISSUES_PAGE})"
+    return f"excused: {excuse.value.reason} ({excuse.value.page})"
+
+
 def laws_and_excuses(count: Counter[str]) -> list[str]:
-    """The lines of a summary that say how often each law was judged, and how many writes each excuse has covered."""
-    return [f"{n}: {count[n]}" for kind in ("judged: ", "excused: ") for n in sorted(count) if n.startswith(kind)]
+    """The lines of a summary that count the judged laws, and the writes that excuses and known faults have covered."""
+    kinds = ("judged: ", "excused: ", "known fault: ")
+    return [f"{n}: {count[n]}" for kind in kinds for n in sorted(count) if n.startswith(kind)]

@@ -10,8 +10,9 @@ import tempfile
 from pathlib import Path
 from typing import NamedTuple
 
+from judge.checks.excuses import Ground
 from judge.pairs.aimed import parse, run_aimed, written
-from judge.pairs.excuses import Excuse
+from judge.pairs.excuses import KNOWN_ISSUES, KNOWN_ISSUES_PAGE, Excuse
 from judge.pairs.network import PORTS
 from judge.pairs.script import Script
 from judge.pairs.spoiling import Spoil, Spoiled, add_expiry, hide, show, swap
@@ -154,6 +155,8 @@ def story(what: str, s: Script) -> str:
 
 def faults_of_excuses() -> list[str]:
     faults = [f"{e.value.page} does not say: {e.value.words}" for e in Excuse if not e.value.stated()]
+    rows = [Ground("", KNOWN_ISSUES_PAGE, name) for name in KNOWN_ISSUES.values()]
+    faults += [f"{row.page} has no row {row.words}" for row in rows if not row.stated()]
     return faults + [f"{e.name} has no mistake" for e in Excuse if all(m.excuse is not e for m in MISTAKES)]
 
 

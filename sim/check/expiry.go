@@ -90,7 +90,7 @@ func (op *Op) dot() dot { return dot{op.Origin, op.Seq} }
 // ever reset, or if its list says nothing.
 func (ix *index) authorsList(space, origin string) map[dot]int {
 	f := ix.finals[ix.authors[origin]]
-	if f == nil || f.Unordered || len(ix.resets[f.Node]) > 0 {
+	if f == nil || f.Unordered[space] || len(ix.resets[f.Node]) > 0 {
 		return nil
 	}
 	name := f.Node + "/" + space

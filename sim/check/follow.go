@@ -155,7 +155,7 @@ func (s *session) listOp(f *Final, op *Op, at int32) {
 		last = w
 		l := s.lists[f.Node]
 		if l == nil {
-			l = &listed{node: f.Node, unordered: f.Unordered, ops: make([][]listedOp, len(s.writes)),
+			l = &listed{node: f.Node, unordered: f.Unordered[s.space], ops: make([][]listedOp, len(s.writes)),
 				none: newBitset(len(s.writes))}
 			s.lists[f.Node] = l
 		}

@@ -155,12 +155,16 @@ type Call struct {
 	Core     bool     // acknowledged at level "core"; else "local"
 	Queued   bool     // level "local" because of a backlog that moved, in frames which the plan made smaller than the product's
 	Version  string   // that the answer named
-	Origin   string   // under which the node made the call's ops, even without an answer; empty if it made none, or if that is not known
 	Replayed bool     // the answer said that the key was known, so nothing was written
 	Clears   bool     // an Open that found the session expired, and removed its content
 	Again    bool     // it was written as a new request, because such an Open had removed the earlier use of its key
 	IDs      []string // of the messages in the answer to an append, in the order of Values; may be nil
 	Seen     *Seen    // for Read and ReadAll that were answered
+
+	// Try is the simulator's number for the transaction that made the call's ops, even without an answer, and Tried is when that
+	// transaction ran. Try is 0 if the call made no op, and in a live run.
+	Try   int
+	Tried time.Duration
 }
 
 // Seen is what one read showed of a session, all at one moment: who needs
@@ -189,6 +193,7 @@ type Message struct {
 	Origin   string
 	At       int64 // milliseconds
 	Redacted bool
+	Try      int // the [Call.Try] that made the attempt which is shown; 0 in a live run
 }
 
 // Leaf is a leaf of the context with all its concurrent values.
@@ -247,10 +252,10 @@ type Final struct {
 	Digests  map[string]string // by space
 	// Ops are all changes since the beginning, by space, in the order in which the
 	// node lists them: what it wrote itself stands behind what it held by then.
-	// Unordered says that this order is not to be believed, because damaged
+	// Unordered has the spaces in which this order is not to be believed, because damaged
 	// records were repaired.
 	Ops       map[string][]Op
-	Unordered bool
+	Unordered map[string]bool
 	Backlog   map[string]int // by space: own ops that the core is not known to hold
 	Waiting   map[string]int // by space: ops that wait for others
 }

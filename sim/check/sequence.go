@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 )
 
@@ -273,43 +272,29 @@ func (s *session) renumbered(w int32) bool {
 // came afterwards. Wrong clocks bring that about. That attempt may have seen w, and takes the replies to the message along.
 // The result is beyond the view if there is no such message.
 func (q *sequence) firstMovedBehind(v *view, w int32, began time.Duration) int32 {
-	calls := q.s.ix.h.Calls
 	for i := int(q.pos[w]); i < len(v.puts); i++ {
-		if v.puts[i] < 0 {
-			continue
-		}
-		tries := q.s.writes[v.puts[i]].req.calls
-		shown := q.s.ix.findTry(tries, v.seen.Messages[i].Origin)
-		if shown > 0 && calls[tries[0]].Begin < began && calls[tries[shown]].End > began {
+		if v.puts[i] >= 0 && q.s.ix.shownAsLaterTry(q.s.writes[v.puts[i]].req.calls, v.seen.Messages[i].Try, began) {
 			return int32(i + 1)
 		}
 	}
 	return int32(len(v.puts) + 1)
 }
 
-// findTry returns the index of the try that made a message under an origin, or -1. A node that has lost a message takes the
-// retry under a new origin, so the nodes decide only if no try is known to have the origin.
-func (ix *index) findTry(tries []int32, origin string) int {
-	calls := ix.h.Calls
-	known := slices.IndexFunc(tries, func(try int32) bool {
-		return origin != "" && calls[try].Origin == origin && calls[try].Outcome != Refused
-	})
-	if known >= 0 {
-		return known
+// shownAsLaterTry reports whether one of the calls made a message before a moment, while the attempt that is shown was made by
+// a try that ran afterwards. In a live run shown is 0, and any retry that may have run afterwards counts.
+func (ix *index) shownAsLaterTry(calls []int32, shown int, moment time.Duration) bool {
+	before, after := false, false
+	for i, id := range calls {
+		c := &ix.h.Calls[id]
+		if shown == 0 {
+			before = before || c.Begin < moment
+			after = after || i > 0 && (c.Outcome == NoAnswer || c.Outcome == OK && c.End > moment)
+			continue
+		}
+		before = before || c.Try != 0 && c.Try != shown && c.Tried <= moment
+		after = after || c.Try == shown && c.Tried >= moment
 	}
-	return slices.IndexFunc(tries, func(try int32) bool {
-		return ix.mayWriteAs(calls[try].Node, origin) && calls[try].Outcome != Refused
-	})
-}
-
-// mayWriteAs reports whether a node may be the author of an origin's ops. A clone has the name of its original, so the
-// names decide only if no op tells which machine wrote as the origin.
-func (ix *index) mayWriteAs(node, origin string) bool {
-	if author, known := ix.authors[origin]; known && author != severalAuthors {
-		return node == author
-	}
-	original, _, _ := strings.Cut(node, "+")
-	return strings.HasPrefix(origin, original+"~")
+	return before && after
 }
 
 func (q *sequence) misplaced(j *judge, v *view, x, w int32) {

@@ -23,8 +23,8 @@ import (
 //	e1 append m1=a       with an id; other messages have the id m-VALUE
 //	e1 edit m-a b        redact m-a, patch /p a (- removes), add n 4, insert t a, remove t a,
 //	                     move active, erase, text t abcd -dropped, open ttl=1m
-//	                     key=K s=SESSION if=V v=V last=V after=V by=CLIENT as=ORIGIN away reused core want as well
-//	e1 read a m-b=c|d m-e! f^m-a g@ORIGIN /p=x|y /q=-|y #n=5 %t=a,b $t=abcd state=paused gone=erased
+//	                     key=K s=SESSION if=V v=V last=V after=V by=CLIENT try=N away reused core want as well
+//	e1 read a m-b=c|d m-e! f^m-a g@ORIGIN h*TRY /p=x|y /q=-|y #n=5 %t=a,b $t=abcd state=paused gone=erased
 //	e1 changes e1~0.1=a edit:e1~0.2=b@90.1 erase:e1~0.3/other@92
 //	final e1 e2 a b      what both show in the end, with s=SESSION of another one
 //	list e1 e1~0.1=a     what e1 lists in the end
@@ -98,7 +98,7 @@ func (s *story) fact(f []string) error {
 		s.node(f[1]).Ops["default"] = ops
 		return err
 	case "unordered":
-		s.node(f[1]).Unordered = true
+		s.node(f[1]).Unordered = map[string]bool{"default": true}
 	case "reset":
 		at := s.now
 		if len(f) > 2 {
@@ -179,8 +179,9 @@ func (s *story) options(c *Call, f []string) (rest []string) {
 			c.After = value
 		case "by":
 			c.Client = value
-		case "as":
-			c.Origin = value
+		case "try":
+			c.Try, _ = strconv.Atoi(value) // a story with a wrong number fails
+			c.Tried = c.Begin
 		case "reused":
 			c.Reused = true
 		case "away":
@@ -295,6 +296,7 @@ func parseMessage(word, id, value string, has bool) Message {
 	if !has {
 		id, value = "", word
 	}
+	value, try, _ := strings.Cut(value, "*")
 	value, origin, _ := strings.Cut(value, "@")
 	value, parent, _ := strings.Cut(value, "^")
 	if redacted, ok := strings.CutSuffix(value, "!"); ok {
@@ -302,6 +304,7 @@ func parseMessage(word, id, value string, has bool) Message {
 	}
 	list := strings.Split(value, "|")
 	m := Message{ID: id, Value: list[0], Others: list[1:], Parent: parent, Origin: origin}
+	m.Try, _ = strconv.Atoi(try) // 0 if there is none
 	if m.ID == "" {
 		m.ID = "m-" + m.Value
 	}

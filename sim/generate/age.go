@@ -9,10 +9,6 @@ import (
 	"github.com/causeway-sync/causeway/sim/plan"
 )
 
-// LastAgelessSeed is the last seed whose plan has nothing of [generator.addEndedFeeds]. The gate, tests and seeded
-// mistakes name seeds up to it.
-const LastAgelessSeed = 1_799_110_000
-
 // untilCovered is mostly long enough for a new origin to bring about a checkpoint, and for the nodes to drop the feeds that
 // it covers.
 const untilCovered = 15 * time.Second
@@ -21,7 +17,7 @@ const untilCovered = 15 * time.Second
 // come back with feeds that the other nodes have dropped from memory.
 func (d *generator) addEndedFeeds() {
 	p := &d.plan
-	if d.seed <= LastAgelessSeed || len(p.Expect.Without) > 0 || len(d.edges) == 0 || !d.oneIn(3) { // a calm plan has no faults
+	if len(p.Expect.Without) > 0 || len(d.edges) == 0 || !d.oneIn(3) { // a calm plan has no faults
 		return
 	}
 	p.Wide = 1 + d.rng.IntN(2)

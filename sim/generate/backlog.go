@@ -7,9 +7,6 @@ import (
 	"github.com/causeway-sync/causeway/sim/plan"
 )
 
-// The plans of seeds up to this one have nothing of [generator.brokenBacklog], because the gate names those seeds.
-const lastUnbrokenSeed = 1_799_100_000
-
 // brokenBacklog gives one plan in four an edge that corrects labels while it is cut off. Its link comes back slow, and then
 // fails again and again in the middle of the backlog.
 func (d *generator) brokenBacklog() {

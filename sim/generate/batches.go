@@ -4,20 +4,14 @@ import (
 	"slices"
 	"time"
 
-	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/sim/plan"
 )
 
-// LastLargeFrameSeed is the last seed whose plan has nothing of [generator.uploadBatches]. The gate, tests and seeded mistakes name
-// seeds up to it.
-const LastLargeFrameSeed = 1_799_187_000
-
 // uploadBatches gives half of the plans such small frames that ordinary backlogs go up in batches. Plans that must agree
-// soon, or that have a pile of work, keep their frames.
+// soon, or that have a large backlog, keep their frames.
 func (d *generator) uploadBatches() {
 	p := &d.plan
-	pile := len(p.Calls) > protocol.MaxSpacesPerNode || slices.ContainsFunc(p.Calls, func(c plan.Call) bool { return c.Client == "pile" })
-	if d.seed <= LastLargeFrameSeed || len(p.Expect.Without) > 0 || p.Expect.Within > 0 || pile || p.Budget > 0 || !d.oneIn(2) {
+	if len(p.Expect.Without) > 0 || p.Expect.Within > 0 || d.shape.Backlog || p.Budget > 0 || !d.oneIn(2) {
 		return
 	}
 	// Whatever is written must get through in the end, also one frame at a time.
@@ -26,10 +20,6 @@ func (d *generator) uploadBatches() {
 	if d.oneIn(2) {
 		p.OpenBatches = 1
 		d.returnTogether()
-	}
-	upgrading := d.oneIn(4)
-	for i := range p.Nodes {
-		p.Nodes[i].NoBatches = upgrading && p.Nodes[i].Core && d.oneIn(2)
 	}
 }
 

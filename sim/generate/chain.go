@@ -8,12 +8,6 @@ import (
 	"github.com/causeway-sync/causeway/sim/plan"
 )
 
-// The plans of seeds up to these have nothing of [generator.chain], because tests and seeded mistakes name those seeds.
-const (
-	lastChainlessSeed       = 6000
-	lastChainlessRegionSeed = 1 << 21
-)
-
 const (
 	chainShops = 5                // spaces: more than two lists of small limits hold
 	chainPause = 3 * time.Second  // between writes

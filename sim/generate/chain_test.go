@@ -14,10 +14,10 @@ import (
 func TestSwarmDrawsCalmTails(t *testing.T) {
 	t.Parallel()
 	const seeds = 400
-	for first, regions := range map[uint64]int{lastChainlessSeed + 1: 1, lastChainlessRegionSeed + 1: 2} {
+	for _, regions := range []int{1, 2} {
 		tails := 0
-		for seed := first; seed < first+seeds; seed++ {
-			p := Draw(seed, Shape{Cores: 3, Edges: 5, Regions: regions})
+		for seed := range uint64(seeds) {
+			p := Draw(seed, Shape{Regions: regions})
 			if !slices.ContainsFunc(p.Calls, func(c plan.Call) bool { return strings.HasPrefix(c.Client, "chain-") }) {
 				continue
 			}
@@ -27,7 +27,7 @@ func TestSwarmDrawsCalmTails(t *testing.T) {
 			}
 		}
 		if tails < seeds/40 {
-			t.Errorf("%d of %d plans from seed %d have a calm tail, want at least %d", tails, seeds, first, seeds/40)
+			t.Errorf("%d of %d plans with %d regions have a calm tail, want at least %d", tails, seeds, regions, seeds/40)
 		}
 	}
 }

@@ -8,12 +8,6 @@ import (
 	"github.com/causeway-sync/causeway/sim/plan"
 )
 
-// The plans of seeds up to these have nothing of [generator.departures], because tests and seeded mistakes name those seeds.
-const (
-	lastPlainSeed       = 3000
-	lastPlainRegionSeed = 1 << 20
-)
-
 // largeWrites is about how many large values a drawn plan has at most.
 const largeWrites = 24
 

@@ -2,28 +2,12 @@ package generate
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/sync/origins"
-	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/sim/plan"
 )
-
-// manySpaces has more spaces opened than the answer to an attach can list. Each costs
-// every node something, so this is rare.
-func (d *generator) manySpaces() {
-	p := &d.plan
-	if !d.oneIn(400) || p.Budget > 0 {
-		return
-	}
-	p.Window = 0 // each space is a delivery of its own: one at a time would take longer than Settle
-	for i := range protocol.MaxSpacesPerNode + 1 + d.rng.IntN(50) {
-		p.Calls = append(p.Calls, plan.Call{At: time.Duration(i) * 5 * time.Millisecond, Client: "opener",
-			Node: d.cores[i%len(d.cores)], Space: fmt.Sprintf("shop-%04d", i), Session: "s0", Kind: plan.CallOpen, Keyed: true})
-	}
-}
 
 // commitOps has stores take few ops of other nodes in one transaction.
 func (d *generator) commitOps() {
@@ -33,21 +17,21 @@ func (d *generator) commitOps() {
 }
 
 // idle sometimes adds a long time without calls before the healing: sessions expire, message ids are forgotten, and
-// links carry only heartbeats.
+// links carry only heartbeats. The idle time grows with the length of the shape, so that small plans stay cheap.
 func (d *generator) idle() {
 	p := &d.plan
 	if !d.oneIn(40) {
 		return
 	}
 	p.Workload.Until = cmp.Or(p.Workload.Until, p.Length)
-	p.Length += d.between(10*time.Minute, time.Hour)
+	p.Length += d.between(5*d.shape.Length, 30*d.shape.Length)
 }
 
 // ahead has sessions come ahead of their spaces in most plans. In some of these, edges are away and restart while
 // deliveries bring one op at a time, so that they lag for long; it reports that.
 func (d *generator) ahead() (lags bool) {
 	p := &d.plan
-	p.WholeSpaces = d.oneIn(4) || d.shape.WholeSpaces
+	p.WholeSpaces = d.oneIn(4)
 	if p.WholeSpaces {
 		return false
 	}
@@ -55,7 +39,7 @@ func (d *generator) ahead() (lags bool) {
 	if lags || !d.oneIn(4) {
 		p.AheadOps = 1
 	}
-	if !lags || p.Expect.Within > 0 || len(p.Calls) > protocol.MaxSpacesPerNode {
+	if !lags || p.Expect.Within > 0 || d.shape.Backlog {
 		return false
 	}
 	p.Budget, p.Links = 1, nil
@@ -71,26 +55,25 @@ func (d *generator) ahead() (lags bool) {
 	return true
 }
 
-// checkpoints has the core of some plans write checkpoints for a few origins. Plans of the first seeds stay as they
-// were: tests name them.
+// checkpoints has the core of some plans write checkpoints for a few origins.
 func (d *generator) checkpoints() {
-	if d.seed > 1<<20 && d.plan.Wide == 0 && d.oneIn(3) {
+	if d.plan.Wide == 0 && d.oneIn(3) {
 		d.plan.Wide = 1 + d.rng.IntN(3)
 	}
 }
 
-// files draws how many files people store. Plans of the first seeds stay as they were: tests name them.
+// files draws how many files people store.
 func (d *generator) files() {
-	if d.seed > 1<<20 && d.oneIn(3) {
+	if d.oneIn(3) {
 		d.plan.Files = 1 + d.rng.IntN(20)
 	}
 }
 
-// giveUps has an edge give up writes in one plan of thirty. Plans of the first seeds stay as they were: tests name them.
+// giveUps has an edge give up writes in one plan of thirty.
 // Calm plans are left alone, and so are those with typists; see displaces.
 func (d *generator) giveUps() {
 	typists := slices.ContainsFunc(d.plan.Calls, func(c plan.Call) bool { return c.Kind == plan.CallText })
-	if d.seed > 3000 && len(d.plan.Expect.Without) == 0 && !typists && d.oneIn(30) {
+	if len(d.plan.Expect.Without) == 0 && !typists && d.oneIn(30) {
 		d.damageUnsent()
 	}
 }
@@ -187,9 +170,9 @@ func (d *generator) revocations() {
 	p.Faults = append(p.Faults, f)
 }
 
-// rollouts draws how many versions people start. Plans of the first seeds stay as they were: tests name them.
+// rollouts draws how many versions people start.
 func (d *generator) rollouts() {
-	if d.seed > 1<<20 && d.oneIn(4) {
+	if d.oneIn(4) {
 		d.plan.Rollouts = 1 + d.rng.IntN(4)
 	}
 }
@@ -227,13 +210,9 @@ func (d *generator) toolCalls() {
 	}
 }
 
-// mixed adds a session with every kind of write. It draws from two random sources: with one, the recorded seeds would have other plans.
+// mixed adds a session with every kind of write to two plans in three.
 func (d *generator) mixed() {
-	p := &d.plan
-	if d.using("clearing").oneIn(10) {
-		return
-	}
-	if p.Budget == 0 && !d.using("mixed").oneIn(4) {
-		p.Mixed = 20 + d.rng.IntN(100)
+	if p := &d.plan; p.Budget == 0 && !d.oneIn(3) {
+		p.Mixed = 20 + d.rng.IntN(20+int(d.shape.Length/time.Second)*2/3)
 	}
 }

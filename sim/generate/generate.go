@@ -1,11 +1,9 @@
 // Package generate makes random plans from seeds.
 //
-// Tests and seeded mistakes name seeds, so the plan of a seed must not change. A new part of a plan gets a random
-// source of its own, and is added only to the plans of higher seeds.
+// The plan of a seed may change with this package. A plan that has found a fault or a seeded mistake is kept as a file.
 package generate
 
 import (
-	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -13,14 +11,6 @@ import (
 
 	"github.com/causeway-sync/causeway/sim/plan"
 )
-
-// Shape is the size of the clusters that [Draw] makes.
-type Shape struct {
-	Cores, Edges int
-	Length       time.Duration // of the safety phase at most; zero: two minutes
-	Regions      int           // at most; less than 2: one
-	WholeSpaces  bool          // in all plans, not in some: see [plan.Plan.WholeSpaces]
-}
 
 // settleTime is how long healed nodes of a drawn plan have to agree. The longest
 // pauses of the machines are 30 s.
@@ -31,11 +21,11 @@ const settleTime = 4 * time.Minute
 //
 // Source: Groce et al., Swarm Testing, ISSTA 2012.
 func Draw(seed uint64, shape Shape) *plan.Plan {
+	shape = shape.complete(seed)
 	if shape.Regions > 1 {
 		return drawRegions(seed, shape)
 	}
 	d := &generator{seed: seed, rng: plan.Rand(seed, "plan"), shape: shape}
-	d.shape.Length = cmp.Or(d.shape.Length, 2*time.Minute)
 	p := &d.plan
 	p.Length = d.shape.Length/4 + d.upTo(d.shape.Length*3/4)
 	p.Settle = settleTime
@@ -54,7 +44,6 @@ func Draw(seed uint64, shape Shape) *plan.Plan {
 	d.dropTypists()
 	d.using("retention").retention()
 	d.using("grace").grace()
-	d.using("spaces").manySpaces()
 	d.using("grow").grow()
 	d.using("idle").idle()
 	d.using("commit").commitOps()
@@ -70,7 +59,11 @@ func Draw(seed uint64, shape Shape) *plan.Plan {
 	d.using("tools").toolCalls()
 	d.using("trust").revocations()
 	d.using("memory").memorySnapshots()
-	d.using("limits").limits()
+	if shape.Backlog {
+		d.using("limits").addLargeBacklog()
+	} else {
+		d.using("limits").shrinkLimits()
+	}
 	d.using("unsent").giveUps()
 	if p.Budget > 0 { // a few ops for each round trip: what is written must get through in the end
 		p.Window = 0
@@ -78,27 +71,17 @@ func Draw(seed uint64, shape Shape) *plan.Plan {
 		p.Workload.Every = max(p.Workload.Every, each*time.Duration(p.Workload.Clients*max(p.Workload.Batch, 1)/p.Budget))
 		d.slowTypists(each / time.Duration(p.Budget))
 	}
-	if seed > lastPlainSeed {
-		d.departures()
-	}
+	d.departures()
 	if lags {
 		p.Window = 1
 	}
 	d.hardwareClocks()
-	if seed > lastPlainSeed {
-		d.mixed()
-	}
-	if seed > lastUnbrokenSeed {
-		d.using("backlog").brokenBacklog()
-	}
-	if seed > lastChainlessSeed {
-		d.using("chain").chain()
-	}
+	d.using("mixed").mixed()
+	d.using("backlog").brokenBacklog()
 	d.using("order").addSeenVersionsAndParents()
-	if seed > LastOrderlessSeed {
-		d.using("wrong time").wrongTime()
-	}
+	d.using("wrong time").wrongTime()
 	d.using("upload").uploadBatches()
+	d.using("chain").chain() // last, because no fault may follow in its calm tail
 	slices.SortStableFunc(p.Faults, func(a, b plan.Fault) int { return int(a.At - b.At) })
 	return p
 }

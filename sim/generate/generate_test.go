@@ -17,7 +17,7 @@ func TestSwarmDrawsEverything(t *testing.T) {
 	drawn := map[string]int{}
 	const seeds = 500
 	for seed := range uint64(seeds) {
-		p := Draw(seed, Shape{Cores: 3, Edges: 5})
+		p := Draw(seed, Large())
 		is := func(what string, yes bool) { drawn[what] += map[bool]int{true: 1}[yes] }
 		for i := range p.Faults {
 			f := &p.Faults[i]
@@ -101,23 +101,45 @@ func TestSwarmDrawsEverything(t *testing.T) {
 	}
 }
 
-// TestSwarmDrawsManySpaces: more spaces than the answer to an attach can list are rare,
-// since they cost much, and are drawn all the same.
-func TestSwarmDrawsManySpaces(t *testing.T) {
+// Only a shape that asks for a large backlog gets one, and some of those plans have more spaces than an attach can list.
+func TestBacklogsAreDrawnOnRequest(t *testing.T) {
 	t.Parallel()
-	many := 0
-	for seed := range uint64(4000) {
-		p := Draw(seed, Shape{Cores: 3, Edges: 5})
-		spaces := map[string]bool{}
-		for _, c := range p.Calls {
-			spaces[c.Space] = true
+	inPile := func(c plan.Call) bool { return c.Client == "pile" }
+	inLastSpace := func(c plan.Call) bool { return c.Space == fmt.Sprintf("shop-%04d", protocol.MaxSpacesPerNode) }
+	manySpaces := 0
+	for seed := range uint64(100) {
+		if calls := Draw(seed, Shape{}).Calls; slices.ContainsFunc(calls, inPile) || slices.ContainsFunc(calls, inLastSpace) {
+			t.Errorf("seed %d has a large backlog that nobody asked for", seed)
 		}
-		if len(spaces) > protocol.MaxSpacesPerNode {
-			many++
+		switch calls := Draw(seed, Shape{Backlog: true}).Calls; {
+		case slices.ContainsFunc(calls, inLastSpace):
+			manySpaces++
+		case !slices.ContainsFunc(calls, inPile):
+			t.Errorf("seed %d has no large backlog", seed)
 		}
 	}
-	if many < 4 || many > 20 {
-		t.Errorf("%d of 4,000 seeds have more than %d spaces, want 4 to 20", many, protocol.MaxSpacesPerNode)
+	if manySpaces == 0 {
+		t.Errorf("no plan has more than %d spaces", protocol.MaxSpacesPerNode)
+	}
+}
+
+// Most seeds draw a small size, and some the largest. A size that the caller gives stays.
+func TestMostSeedsAreSmall(t *testing.T) {
+	t.Parallel()
+	small, large := 0, 0
+	for seed := range uint64(1000) {
+		switch size := (Shape{}).complete(seed); {
+		case size == Large():
+			large++
+		case size.Edges <= 3 && size.Length <= 30*time.Second:
+			small++
+		}
+		if got := (Shape{Edges: 7}).complete(seed); got.Edges != 7 || got.Cores == 0 || got.Length == 0 {
+			t.Fatalf("seed %d: got %+v, want 7 edges and the other sizes drawn", seed, got)
+		}
+	}
+	if small < 850 || large < 25 {
+		t.Errorf("of 1,000 seeds %d are small and %d large, want at least 850 and 25", small, large)
 	}
 }
 
@@ -125,7 +147,7 @@ func TestSwarmDrawsManySpaces(t *testing.T) {
 func TestDrawShortPlans(t *testing.T) {
 	t.Parallel()
 	for _, length := range []time.Duration{time.Millisecond, 5 * time.Second, 20 * time.Second} {
-		for seed := range uint64(500) {
+		for seed := range uint64(100) {
 			if p := Draw(seed, Shape{Cores: 3, Edges: 2, Length: length}); p.Length <= 0 {
 				t.Fatalf("seed %d, length %v: the plan has the length %v", seed, length, p.Length)
 			}

@@ -1,6 +1,7 @@
 package generate
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -11,25 +12,36 @@ import (
 	"github.com/causeway-sync/causeway/sim/plan"
 )
 
-// limits gives one plan in eight small limits, and one in fifty a pile of work. Plans of the first seeds have
-// neither: tests name them. Calm plans are left alone, because they must agree at once, and so are those
-// that have a pile of spaces already.
-func (d *generator) limits() {
+// shrinkLimits gives one plan in eight small limits. Calm plans are left alone, because they must agree at once.
+func (d *generator) shrinkLimits() {
 	p := &d.plan
-	if d.seed <= 100 || len(p.Expect.Without) > 0 || len(p.Calls) > protocol.MaxSpacesPerNode {
-		return
+	if len(p.Expect.Without) == 0 && d.oneIn(8) {
+		p.SmallLimits = true
+		d.crowd()
 	}
-	p.SmallLimits = d.oneIn(8)
-	if !d.oneIn(50) {
-		if p.SmallLimits {
-			d.crowd()
-		}
-		return
+}
+
+// addLargeBacklog adds a pile of work, or more spaces than the answer to an attach can list; see [Shape].Backlog.
+func (d *generator) addLargeBacklog() {
+	p := &d.plan
+	p.Expect.Within, p.Expect.Without = 0, nil // the plan is no longer calm
+	// With tiny frames, windows or links the backlog would not get through in time.
+	p.Budget, p.Window, p.CommitOps, p.Links = 0, 0, 0, nil
+	if kind := d.rng.IntN(2*len(piles) + 1); kind < 2*len(piles) {
+		piles[kind/2](d, d.pileUp())
+	} else {
+		d.manySpaces()
 	}
-	// With tiny frames, windows or links the pile would not get through in time.
-	p.SmallLimits, p.Budget, p.Window, p.CommitOps, p.Links = false, 0, 0, 0, nil
-	piles[d.rng.IntN(len(piles))](d, d.pileUp())
-	slices.SortStableFunc(p.Calls, func(a, b plan.Call) int { return int(a.At - b.At) })
+	slices.SortStableFunc(p.Calls, func(a, b plan.Call) int { return cmp.Compare(a.At, b.At) })
+}
+
+// manySpaces opens more spaces than the answer to an attach can list.
+func (d *generator) manySpaces() {
+	p := &d.plan
+	for i := range protocol.MaxSpacesPerNode + 1 + d.rng.IntN(50) {
+		p.Calls = append(p.Calls, plan.Call{At: time.Duration(i) * 5 * time.Millisecond, Client: "opener",
+			Node: d.cores[i%len(d.cores)], Space: fmt.Sprintf("shop-%04d", i), Session: "s0", Kind: plan.CallOpen, Keyed: true})
+	}
 }
 
 // crowd adds what some small limits need: more spaces than an edge has room for as guests, and damaged ops in a row.

@@ -1,13 +1,9 @@
 package generate
 
-// LastOrderlessSeed is the last seed whose plan has nothing of [generator.addSeenVersionsAndParents]. The gate, tests
-// and seeded mistakes name seeds up to it.
-const LastOrderlessSeed = 1_799_100_000
-
 // addSeenVersionsAndParents has clients send what they have seen at other nodes, and name the parents of some messages.
 func (d *generator) addSeenVersionsAndParents() {
 	l := d.plan.Workload
-	if d.seed <= LastOrderlessSeed || l == nil {
+	if l == nil {
 		return
 	}
 	l.After = 1

@@ -12,12 +12,10 @@ import (
 // pinnedSpace is the space that drawn plans pin.
 const pinnedSpace = "patients"
 
-// drawRegions is [Draw] for a shape with several regions. Plans are longer, because an edge fails over after 30 s and
-// returns after a minute.
+// drawRegions is [Draw] for a shape with several regions.
 func drawRegions(seed uint64, shape Shape) *plan.Plan {
 	d := &generator{seed: seed, rng: plan.Rand(seed, "plan", "regions"), shape: shape}
 	p := &d.plan
-	d.shape.Length = cmp.Or(d.shape.Length, 3*time.Minute)
 	p.Length, p.Settle = d.shape.Length/3+d.upTo(d.shape.Length*2/3), 2*settleTime
 	p.Messages, p.Identities, p.Expect.Converge = d.oneIn(3), true, true
 	names := []string{"eu", "us", "ap"}[:2+d.rng.IntN(min(shape.Regions, 3)-1)]
@@ -44,25 +42,17 @@ func drawRegions(seed uint64, shape Shape) *plan.Plan {
 		d.moveInCut(names, cores)
 	}
 	d.using("age").addEndedFeeds()
-	if seed > lastPlainRegionSeed {
-		d.using("returns")
-		if lost == "" && d.oneIn(2) {
-			d.removedReturns(names, cores)
-		}
-		d.departures()
+	d.using("returns")
+	if lost == "" && d.oneIn(2) {
+		d.removedReturns(names, cores)
 	}
+	d.departures()
 	d.hardwareClocks()
-	if seed > lastPlainRegionSeed {
-		d.mixed()
-	}
-	if seed > lastUnbrokenSeed {
-		d.using("backlog").brokenBacklog()
-	}
-	if seed > lastChainlessRegionSeed {
-		d.using("chain").chain()
-	}
+	d.using("mixed").mixed()
+	d.using("backlog").brokenBacklog()
 	d.using("order").addSeenVersionsAndParents()
 	d.using("upload").uploadBatches()
+	d.using("chain").chain() // last, because no fault may follow in its calm tail
 	slices.SortStableFunc(p.Faults, func(a, b plan.Fault) int { return cmp.Compare(a.At, b.At) })
 	slices.SortStableFunc(p.Place, func(a, b plan.Placement) int { return cmp.Compare(a.At, b.At) })
 	return p

@@ -33,11 +33,10 @@ func (d *generator) restarts() {
 	}
 }
 
-// powerCuts has the edges of some plans with sites lose power now and then. Plans of the first seeds have none: tests
-// name them.
+// powerCuts has the edges of some plans with sites lose power now and then.
 func (d *generator) powerCuts() {
 	p := &d.plan
-	if d.seed <= 1<<20 || !d.oneIn(2) || !slices.ContainsFunc(p.Nodes, func(n plan.NodePlan) bool { return n.Site != "" }) ||
+	if !d.oneIn(2) || !slices.ContainsFunc(p.Nodes, func(n plan.NodePlan) bool { return n.Site != "" }) ||
 		slices.ContainsFunc(p.Faults, func(f plan.Fault) bool { return f.Silent }) {
 		return
 	}

@@ -30,13 +30,12 @@ var (
 	RetryOfGivenUp = Excuse{"retry_given_up", "A follower got the retry of a write as a new change, because the write was given up with its key."}
 	RetryBehind    = Excuse{"retry_behind", "A follower got the retry of a write as a new change, from a node that the first try had not reached."}
 	SlotLapsed     = Excuse{"slot_lapsed", "The core granted a tool call again, because its slot was gone and the first claim had not reached a core node. Or the record of who decides without the core was lost."}
-	WrittenAgain   = Excuse{"written_again", "A removed write was retried after a clearing had released its key. The write may be back."}
 )
 
 // Excuses returns all reasons for which something is not judged.
 func Excuses() []Excuse {
 	return []Excuse{DiskLost, nodeGone, forkLost, GivenUp, FollowsGivenUp, coreDestroyed, ReadInFork,
-		RetryOfGivenUp, RetryBehind, SlotLapsed, WrittenAgain}
+		RetryOfGivenUp, RetryBehind, SlotLapsed}
 }
 
 // ExcuseWrites works out which writes may be missing, enters them in the history, and adds the acknowledged ones to counts.
@@ -129,7 +128,7 @@ func (l *Write) undermines(op *session.Op) bool {
 }
 
 // GiveUp excuses an op that the plan has damaged and that a node has given up.
-func (l *Ledger) GiveUp(h *check.History, lost *session.Op) {
+func (l *Ledger) GiveUp(h *check.History, lost protocol.Hash) {
 	if write := l.WriteOf(lost); write != nil {
 		write.Excuse = &GivenUp
 		h.KeyLost = append(h.KeyLost, write.Calls...)

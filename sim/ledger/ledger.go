@@ -6,7 +6,6 @@
 package ledger
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
@@ -15,25 +14,29 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// Ledger records where each write was made, and to which disks the network brought it. Only a fault of the plan removes
+// Ledger records which try made each write, and to which disks the network brought it. Only a fault of the plan removes
 // a copy. If a node drops an op by mistake, the ledger still says that the node has the op, so the loss is not excused.
+//
+// The ledger knows an op by its hash. An op keeps its hash when it is emptied, and nothing else is unique: two copies of a
+// process can give the same dot, stamp and key to different ops.
 type Ledger struct {
 	writes []*Write // in the order in which they were made
-	byName map[string]*Write
+	tries  int      // that have run
 	byHash map[protocol.Hash]*Op
 	at     map[opName][]*Op // more than one where a feed forked
-	ahead  map[opName]bool  // the places of ops that were written ahead of a command's ops; see [Ledger.NoteOpsAhead]
 	remote map[int]bool     // the calls that were answered at level remote
 }
 
 // Write is one op as its author meant it. It has several ops if it was stored again after a fork.
 type Write struct {
 	author Node // nil for an op that no node wrote
+	Try    int  // the number of the try that made it; 0 for an op that no node wrote
 	At     time.Duration
 	Ops    []*Op
 	Calls  []int   // that were answered with this write, or wait for that answer
 	Excuse *Excuse // from a give-up, which is noted when it happens
 
+	Misled     bool // the author's system clock and its time sources agreed on a time more than a minute before At
 	InConflict bool // a node has listed this edit among the conflicts of its text
 }
 
@@ -42,7 +45,7 @@ type Op struct {
 	session.Op
 	hash   protocol.Hash
 	Write  *Write
-	by     process // zero for an op that was stored again
+	by     process // zero for an op that no node wrote
 	AtCore bool    // a core node has confirmed it at some time
 }
 
@@ -80,35 +83,28 @@ func (c Disk) Has(op *Op) bool {
 
 // New returns an empty ledger.
 func New() *Ledger {
-	return &Ledger{
-		byName: map[string]*Write{}, byHash: map[protocol.Hash]*Op{},
-		at: map[opName][]*Op{}, ahead: map[opName]bool{}, remote: map[int]bool{},
-	}
+	return &Ledger{byHash: map[protocol.Hash]*Op{}, at: map[opName][]*Op{}, remote: map[int]bool{}}
 }
 
-// writeName names a write by what stays the same when the write is stored again under another origin.
-func writeName(op *session.Op) string {
-	return fmt.Sprintf("%s/%s %s %v %q %q %T %q", op.Space, op.Session, op.Dot.Origin.Node(), op.Stamp, op.Actor, op.ClientKey(), op.Body, ValuesOf(op))
-}
-
-// add enters an op as one of a write.
-func (l *Ledger) add(op *Op, write *Write) {
-	if len(write.Ops) == 0 {
-		l.writes = append(l.writes, write)
-		l.byName[writeName(&op.Op)] = write
+// add enters an op, and its write if that is new.
+func (l *Ledger) add(op *Op) {
+	if len(op.Write.Ops) == 0 {
+		l.writes = append(l.writes, op.Write)
 	}
-	op.Write, write.Ops = write, append(write.Ops, op)
+	op.Write.Ops = append(op.Write.Ops, op)
 	l.byHash[op.hash] = op
 	l.at[placeOf(&op.Op)] = append(l.at[placeOf(&op.Op)], op)
 }
 
-// WriteByHash returns the write of a stored op, or nil. An op keeps its hash when it is emptied, and only the hash tells
-// such an op from its twin: two copies of a process whose clock is behind give the same dot and stamp to different ops.
-func (l *Ledger) WriteByHash(op *session.Op, hash protocol.Hash) *Write {
-	if known := l.byHash[hash]; known != nil {
-		return known.Write
+// OpOf returns the op with a hash, or nil.
+func (l *Ledger) OpOf(hash protocol.Hash) *Op { return l.byHash[hash] }
+
+// WriteOf returns the write of the op with a hash, or nil.
+func (l *Ledger) WriteOf(hash protocol.Hash) *Write {
+	if op := l.byHash[hash]; op != nil {
+		return op.Write
 	}
-	return l.WriteOf(op)
+	return nil
 }
 
 // Values returns the values that the author gave to a write. It returns nil for a nil write, and for one that the
@@ -120,47 +116,8 @@ func (l *Write) Values() []string {
 	return ValuesOf(&l.Ops[0].Op)
 }
 
-// WriteOf returns the write that an op belongs to, or nil. For an op that may have been emptied, prefer [Ledger.WriteByHash].
-func (l *Ledger) WriteOf(op *session.Op) *Write {
-	if write := l.byName[writeName(op)]; write != nil {
-		return write
-	}
-	for _, known := range l.at[placeOf(op)] {
-		if known.Stamp == op.Stamp {
-			return known.Write
-		}
-	}
-	return nil
-}
-
-// NewOp returns an op that a node is writing, in the run of the node with the number boot.
-func NewOp(op session.Op, hash protocol.Hash, author Node, boot int) *Op {
-	return &Op{Op: op, hash: hash, by: process{author, boot}}
-}
-
 // Feed returns the feed of the op.
 func (op *Op) Feed() protocol.Feed { return placeOf(&op.Op).Feed }
-
-// Commit enters an op that its author's disk has committed, and returns the ledger's entry for the op.
-func (l *Ledger) Commit(op *Op, now time.Duration) *Op {
-	if known := l.byHash[op.hash]; known != nil { // two copies of a process wrote the same bytes
-		return known
-	}
-	l.add(op, &Write{author: op.by.node, At: now})
-	return op
-}
-
-// NoteOpsAhead records the numbers between an op that a disk commits and the last op of that feed on the disk. A feed has no
-// gaps, so the author has used those numbers for ops that no answer lists, such as [session.Saw].
-func (l *Ledger) NoteOpsAhead(op *Op, disk Disk) {
-	for seq := op.Dot.Seq - 1; seq > 0; seq-- {
-		place := opName{op.Feed(), seq}
-		if slices.ContainsFunc(l.at[place], disk.Has) {
-			return
-		}
-		l.ahead[place] = true
-	}
-}
 
 // Writes returns all writes, oldest first. The caller must not change the slice.
 func (l *Ledger) Writes() []*Write { return l.writes }
@@ -170,19 +127,24 @@ func (l *Ledger) OpsAt(space string, d vclock.Dot) []*Op {
 	return l.at[opName{protocol.Feed{Space: space, Origin: d.Origin}, d.Seq}]
 }
 
-// UsedTwice reports whether two ops were written under a dot. One of the two may be an op that no answer lists; see
-// [Ledger.NoteOpsAhead]. Such an op is in [Ledger.OpsAt] only after the network has carried it, and then has no process.
-func (l *Ledger) UsedTwice(space string, d vclock.Dot) bool {
-	place := opName{protocol.Feed{Space: space, Origin: d.Origin}, d.Seq}
-	listedInAnswer := func(op *Op) bool { return op.by != process{} }
-	return len(l.at[place]) > 1 || l.ahead[place] && slices.ContainsFunc(l.at[place], listedInAnswer)
+// UsedTwice reports whether two ops were written under a dot.
+func (l *Ledger) UsedTwice(space string, d vclock.Dot) bool { return len(l.OpsAt(space, d)) > 1 }
+
+// ForkedAt returns the first number of a feed under which two ops were written, or 0.
+func (l *Ledger) ForkedAt(f protocol.Feed) vclock.Seq {
+	for seq := vclock.Seq(1); len(l.at[opName{f, seq}]) > 0; seq++ {
+		if len(l.at[opName{f, seq}]) > 1 {
+			return seq
+		}
+	}
+	return 0
 }
 
 // NoteRemote records that a call was acknowledged at level remote.
 func (l *Ledger) NoteRemote(call int) { l.remote[call] = true }
 
-// Carried returns the op in an entry of a frame, or nil if the entry holds none. An op that was stored again after a
-// fork enters the ledger here, when it is first seen on the network.
+// Carried returns the op in an entry of a frame, or nil if the entry holds none. An op that no try has made, such as
+// one of a later version, enters the ledger here.
 func (l *Ledger) Carried(e protocol.Entry) *Op {
 	if known := l.byHash[e.Hash]; known != nil {
 		return known
@@ -191,21 +153,9 @@ func (l *Ledger) Carried(e protocol.Entry) *Op {
 	if err != nil {
 		return nil
 	}
-	op, write := &Op{Op: decoded, hash: e.Hash}, l.byName[writeName(&decoded)]
-	if write == nil {
-		write = &Write{}
-	}
-	l.add(op, write)
+	op := &Op{Op: decoded, hash: e.Hash, Write: &Write{}}
+	l.add(op)
 	return op
-}
-
-// NoteCall ties a client's call to the ops that it is answered with.
-func (l *Ledger) NoteCall(id int, ops []session.Op) {
-	for i := range ops {
-		if write := l.WriteOf(&ops[i]); write != nil {
-			write.Calls = append(write.Calls, id)
-		}
-	}
 }
 
 // Disputed returns the ops behind a fork of whose other branch a core node has confirmed an op.
@@ -241,7 +191,7 @@ func (l *Ledger) Disputed() map[*Op]bool {
 func (l *Ledger) Renumbered() map[string]bool {
 	values := map[string]bool{}
 	for _, write := range l.writes {
-		if op := &write.Ops[0].Op; len(write.Ops) > 1 || len(l.at[placeOf(op)]) > 1 || l.ahead[placeOf(op)] {
+		if op := &write.Ops[0].Op; len(write.Ops) > 1 || len(l.at[placeOf(op)]) > 1 {
 			for _, v := range ValuesOf(op) {
 				values[v] = true
 			}

@@ -10,66 +10,47 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// Two copies of a process write different edits under one dot and stamp. Each keeps its own values when it is emptied.
-func TestEmptiedTwinsKeepTheirValues(t *testing.T) {
+func message(origin vclock.Origin, seq vclock.Seq, value string) session.Op {
+	return session.Op{Dot: vclock.Dot{Origin: origin, Seq: seq}, Key: "k", Body: session.Put{Content: []byte(`"` + value + `"`)}}
+}
+
+// Two tries of one request make ops with the same key, stamp and content. The ledger keeps them apart, and a third try that
+// is replayed is answered with the write of the first.
+func TestTriesOfOneRequestStayApart(t *testing.T) {
 	t.Parallel()
-	l, dot := New(), vclock.Dot{Origin: "edge-1~a", Seq: 1}
-	hashes := map[string]protocol.Hash{"first": {1}, "second": {2}}
-	for _, value := range []string{"first", "second"} {
-		edit := session.Op{Dot: dot, Body: session.Edit{Message: "m", Content: []byte(`"` + value + `"`)}}
-		l.Commit(NewOp(edit, hashes[value], nil, 1), 0)
+	l := New()
+	for i, origin := range []vclock.Origin{"edge-1~a", "edge-1~b"} {
+		l.Commit(l.BeginTry(nil, i, 0).Made(message(origin, 1, "same"), protocol.Hash{byte(i)}))
 	}
-	blanked := session.Op{Dot: dot, Fate: session.Blanked, Body: session.Edit{Message: "m"}}
-	for value, hash := range hashes {
-		if got := l.WriteByHash(&blanked, hash).Values(); !slices.Equal(got, []string{value}) {
-			t.Errorf("the values of the %s edit are %q", value, got)
-		}
+	replayed := l.BeginTry(nil, 1, 0)
+	replayed.Answer = []protocol.Hash{{0}}
+	if first, second := l.WriteOf(protocol.Hash{0}), l.WriteOf(protocol.Hash{1}); first.Try != 1 || second.Try != 2 {
+		t.Errorf("the ops are of the tries %d and %d, want 1 and 2", first.Try, second.Try)
+	}
+	if got := l.AnsweredWith(replayed); replayed.Number != 3 || len(got) != 1 || got[0].Try != 1 {
+		t.Errorf("try %d is answered with %+v, want try 3 with the write of try 1", replayed.Number, got)
 	}
 }
 
-// One copy of a process uses the number 3 for a message, and the other copy for an op that no answer lists. Only that
-// message is renumbered: not the shared one before the snapshot, nor one that the other copy has received.
-func TestOpAheadRenumbersTheMessageAtItsPlace(t *testing.T) {
+// Two copies of a process use the number 2, one of them for an op that no answer lists. The message under that number is
+// stored again, and stays the write of its try.
+func TestForkRenumbersOnlyWhatCollides(t *testing.T) {
 	t.Parallel()
-	l := New()
-	commit := func(disk *Disk, seq vclock.Seq, value string) *Op {
-		put := session.Op{Dot: vclock.Dot{Origin: "edge-1~a", Seq: seq}, Body: session.Put{Content: []byte(`"` + value + `"`)}}
-		op := l.Commit(NewOp(put, protocol.HashOp([]byte(value)), nil, 1), 0)
-		l.NoteOpsAhead(op, *disk)
-		disk.Wrote = append(disk.Wrote, op)
-		return op
+	l, feed := New(), protocol.Feed{Origin: "edge-1~a"}
+	l.Commit(l.BeginTry(nil, 1, 0).Made(message(feed.Origin, 1, "shared"), protocol.Hash{1}))
+	collides := l.Commit(l.BeginTry(nil, 1, 0).Made(message(feed.Origin, 2, "collides"), protocol.Hash{2}))
+	if at := l.ForkedAt(feed); at != 0 {
+		t.Errorf("the feed has forked at %d before any number was used twice", at)
 	}
-	var original Disk
-	commit(&original, 1, "shared")
-	resumed := original.Clone()
-	resumed.Received = append(resumed.Received, commit(&original, 2, "received"))
-	commit(&original, 3, "collides")
-	commit(&resumed, 4, "behind")
-	if got := l.Renumbered(); !maps.Equal(got, map[string]bool{"collides": true}) {
-		t.Errorf("the renumbered values are %v", got)
+	resumed := l.BeginTry(nil, 2, 0)
+	l.Commit(resumed.Made(session.Op{Dot: collides.Dot, Body: session.Saw{}}, protocol.Hash{3}))
+	l.Commit(resumed.Made(message(feed.Origin, 3, "behind"), protocol.Hash{4}))
+	if got := l.Renumbered(); !maps.Equal(got, map[string]bool{"collides": true}) || l.ForkedAt(feed) != 2 {
+		t.Errorf("the feed has forked at %d, and the renumbered values are %v", l.ForkedAt(feed), got)
 	}
-}
 
-// Both copies of a process use the number 2, one of them for an op that no answer lists. Only one copy uses the number 3,
-// for another such op, which the network carries.
-func TestOpAheadUsesANumberTwiceOnlyBesideAnotherOp(t *testing.T) {
-	t.Parallel()
-	l := New()
-	dot := func(seq vclock.Seq) vclock.Dot { return vclock.Dot{Origin: "edge-1~a", Seq: seq} }
-	commit := func(disk *Disk, seq vclock.Seq, value string) {
-		op := l.Commit(NewOp(session.Op{Dot: dot(seq), Body: session.Put{}}, protocol.HashOp([]byte(value)), nil, 1), 0)
-		l.NoteOpsAhead(op, *disk)
-		disk.Wrote = append(disk.Wrote, op)
-	}
-	var original Disk
-	commit(&original, 1, "shared")
-	resumed := original.Clone()
-	commit(&original, 2, "collides")
-	commit(&resumed, 4, "behind")
-	l.add(&Op{Dot: dot(3), Body: session.Saw{}}, &Write{})
-	for seq, want := range map[vclock.Seq]bool{1: false, 2: true, 3: false, 4: false} {
-		if got := l.UsedTwice("", dot(seq)); got != want {
-			t.Errorf("number %d is used twice: %v, want %v", seq, got, want)
-		}
+	l.Commit(collides.Write.StoredAgain(message("edge-1~b", 1, "collides"), protocol.Hash{5}, nil, 1))
+	if again := l.WriteOf(protocol.Hash{5}); again != collides.Write || !slices.Equal(again.Values(), []string{"collides"}) {
+		t.Errorf("the op that was stored again belongs to %+v", again)
 	}
 }

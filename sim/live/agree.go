@@ -216,8 +216,9 @@ func (r *run) final(ctx context.Context, m *member, digests map[[2]string]digest
 	if err != nil {
 		return f, err
 	}
-	f.Unordered = s.Store.Repairs > 0
+	f.Unordered = map[string]bool{}
 	for _, sp := range s.Spaces {
+		f.Unordered[sp.Space] = s.Store.Repairs > 0 // the status does not say in which space
 		f.Backlog[sp.Space], f.Waiting[sp.Space] = sp.Backlog, sp.Waiting
 	}
 	for _, space := range r.spaces() {

@@ -33,7 +33,7 @@ func TestCaughtFitsTheList(t *testing.T) {
 		case m.Harmless || m.Missed || m.Area == aimedArea:
 		case !ok: // the tests with the tag soak demand each
 			t.Logf("it is not written down how %s is caught: run make mistakes", m.Name)
-		case c.Needed == 0 || c.Needed > mistakes.MaxSeeds || len(c.Seeds) == 0 || c.Check == "":
+		case c.Needed == 0 || c.Needed > mistakes.MaxSeeds || len(c.Plans) == 0 || c.Check == "":
 			t.Errorf("%s: got %+v, want 1 to %d seeds and the check that caught it", m.Name, c, mistakes.MaxSeeds)
 		default:
 			count++
@@ -47,11 +47,31 @@ func TestCaughtFitsTheList(t *testing.T) {
 	}
 }
 
+// Each plan that is written down is kept, and no other.
+func TestCatchingPlansAreKept(t *testing.T) {
+	t.Parallel()
+	root := rootOf(t)
+	caught, err := mistakes.ReadCaught(root, mistakes.CaughtFile)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range caught {
+		for _, name := range c.Plans {
+			if _, err := os.Stat(name.File(root)); err != nil {
+				t.Errorf("%s: %v", c.Mistake, err)
+			}
+		}
+	}
+	if unused, err := mistakes.UnusedPlans(root, caught); err != nil || len(unused) > 0 {
+		t.Errorf("no mistake names the plans %v (%v)", unused, err)
+	}
+}
+
 // sampled is of how many mistakes a test without the tag soak makes one.
 const sampled = 16
 
 // TestSomeMistakesAreCaught weaves all mistakes into one build, which compiles,
-// and makes a few of them, at the seeds that are written down to catch them.
+// and makes a few of them, in the plans that are written down to catch them.
 // With none made the build runs as the shipped one does, to the last event.
 func TestSomeMistakesAreCaught(t *testing.T) {
 	t.Parallel()
@@ -59,25 +79,29 @@ func TestSomeMistakesAreCaught(t *testing.T) {
 	list, r := build(t)
 	known := catches(t)
 	for i, m := range list {
-		if c := known[m.Name]; i%sampled == 0 && len(c.Seeds) > 0 && !caught(t, r, &c) {
-			t.Errorf("%s (%s) is not caught at %v any more: run make mistakes", m.Name, m.Says, c.Seeds)
+		if c := known[m.Name]; i%sampled == 0 && len(c.Plans) > 0 && !caught(t, r, &c) {
+			t.Errorf("%s (%s) is not caught by %v any more: run make mistakes", m.Name, m.Says, c.Plans)
 		}
 	}
 	const seed = 1
-	want, err := sim.Run(mistakes.PlanOf(seed), seed, sim.Options{})
+	want, err := sim.Run(mistakes.PlanOf(mistakes.None, seed), seed, sim.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got := run(t, r, mistakes.None, seed); got.Hash != hex.EncodeToString(want.Hash[:]) {
-		t.Errorf("seed %d: trace hash %s with mistakes woven in and none chosen, want %x", seed, got.Hash, want.Hash)
+	got, err := r.RunSeeds(t.Context(), mistakes.None, seed, seed)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got[0].Hash != hex.EncodeToString(want.Hash[:]) {
+		t.Errorf("seed %d: trace hash %s with mistakes woven in and none chosen, want %x", seed, got[0].Hash, want.Hash)
 	}
 }
 
-// caught reports whether any of the seeds written down catches a mistake.
+// caught reports whether any of the plans written down catches a mistake.
 func caught(t *testing.T, r *mistakes.Runner, c *mistakes.Catch) bool {
 	t.Helper()
-	for _, seed := range c.Seeds {
-		if run(t, r, c.Mistake, seed).Caught() {
+	for _, name := range c.Plans {
+		if run(t, r, c.Mistake, name).Caught() {
 			return true
 		}
 	}
@@ -131,13 +155,13 @@ func build(t *testing.T) ([]mistakes.Mistake, *mistakes.Runner) {
 	return list, r
 }
 
-func run(t *testing.T, r *mistakes.Runner, mistake string, seed uint64) mistakes.Found {
+func run(t *testing.T, r *mistakes.Runner, mistake string, name mistakes.PlanName) mistakes.Found {
 	t.Helper()
-	list, err := r.Run(t.Context(), mistake, seed, seed)
+	found, err := r.RunKept(t.Context(), mistake, name)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return list[0]
+	return found
 }
 
 // catches gives what is written down, by name.

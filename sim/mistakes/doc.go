@@ -14,7 +14,8 @@
 // that runs is named in the environment. With none chosen the build behaves
 // like the shipped one, to the last event: a test compares the trace hashes.
 //
-// A seed at which the build without a mistake fails as well counts for nothing.
+// A plan that fails without the mistake as well counts for nothing. The plans that
+// catch a mistake are kept in testdata/plans.
 //
 // What is left to others: the simulator itself is package sim, its judges are
 // package check.

@@ -5,57 +5,56 @@ import (
 	"fmt"
 )
 
-// Hunt says how to look for the seeds that catch a mistake.
+// Hunt says how to look for the plans that catch a mistake.
 type Hunt struct {
 	First, Last uint64 // seeds to try, in this order
-	More        int    // further seeds to find after the first
-	MoreWithin  uint64 // as far behind the first one as this
-	// Bad remembers seeds at which the build without a mistake fails.
-	Bad map[uint64]string
+	More        int    // further plans to find after the first
+	MoreWithin  uint64 // as many seeds behind the first one as this
+
+	passes map[PlanName]bool // whether each plan passes without a mistake
 }
 
 // Catch is how a mistake is caught.
 type Catch struct {
 	Mistake string
-	Needed  uint64   // seeds that had to be tried, from the first one on; 0: none caught it
-	Seeds   []uint64 // that catch it, ascending
-	Check   string   // that caught it first
-	Text    string   // what it said
-	Ignored int      // seeds that failed, but fail without the mistake too
+	Needed  uint64     // seeds that had to be tried when the first plan was found; 0: none caught it
+	Plans   []PlanName // that catch it
+	Check   string     // that caught it first
+	Text    string     // what it said
+	Ignored int        // plans that failed, but fail without the mistake too
 }
 
-// Again makes a mistake at the seeds that are written down to catch it. It gives c
-// with those that still do, which may be none.
+// Again makes a mistake in the kept plans that are written down to catch it. It returns c with those plans that still do,
+// which may be none.
 func (h *Hunt) Again(ctx context.Context, r *Runner, c Catch) (Catch, error) {
-	var seeds []uint64
-	for _, seed := range c.Seeds {
-		list, err := r.Run(ctx, c.Mistake, seed, seed)
+	var plans []PlanName
+	for _, name := range c.Plans {
+		found, err := r.RunKept(ctx, c.Mistake, name)
 		if err != nil {
 			return c, err
 		}
-		good, err := h.good(ctx, r, seed)
+		good, err := h.good(ctx, r, name, name.File(r.root), found.Seed)
 		if err != nil {
 			return c, err
 		}
-		if !good || !list[0].Caught() {
+		if !good || !found.Caught() {
 			continue
 		}
-		if len(seeds) == 0 {
-			c.Check, c.Text = list[0].Check, list[0].Text
+		if len(plans) == 0 {
+			c.Check, c.Text = found.Check, found.Text
 		}
-		seeds = append(seeds, seed)
+		plans = append(plans, name)
 	}
-	c.Seeds = seeds
+	c.Plans = plans
 	return c, nil
 }
 
-// For looks for the seeds that catch a mistake. Seeds at which the build without
-// a mistake fails count for nothing.
+// For draws plans until one catches a mistake. A plan that also fails without the mistake counts for nothing.
+// [KeepPlans] keeps what was found.
 func (h *Hunt) For(ctx context.Context, r *Runner, mistake string) (Catch, error) {
 	c := Catch{Mistake: mistake}
-	first, last := h.First+seedsBefore(mistake), h.Last+seedsBefore(mistake)
-	for next := first; next <= last && len(c.Seeds) <= h.More; {
-		list, err := r.Run(ctx, mistake, next, last)
+	for next, last := h.First, h.Last; next <= last && len(c.Plans) <= h.More; {
+		list, err := r.RunSeeds(ctx, mistake, next, last)
 		if err != nil {
 			return c, err
 		}
@@ -64,7 +63,11 @@ func (h *Hunt) For(ctx context.Context, r *Runner, mistake string) (Catch, error
 		if !found.Caught() {
 			break
 		}
-		good, err := h.good(ctx, r, found.Seed)
+		name, file, err := writePlan(r.dir, PlanOf(mistake, found.Seed), found.Seed)
+		if err != nil {
+			return c, err
+		}
+		good, err := h.good(ctx, r, name, file, found.Seed)
 		if err != nil {
 			return c, err
 		}
@@ -72,28 +75,27 @@ func (h *Hunt) For(ctx context.Context, r *Runner, mistake string) (Catch, error
 			c.Ignored++
 			continue
 		}
-		if len(c.Seeds) == 0 {
-			c.Needed, c.Check, c.Text = found.Seed-first+1, found.Check, found.Text
+		if len(c.Plans) == 0 {
+			c.Needed, c.Check, c.Text = found.Seed-h.First+1, found.Check, found.Text
 			last = min(last, found.Seed+h.MoreWithin)
 		}
-		c.Seeds = append(c.Seeds, found.Seed)
+		c.Plans = append(c.Plans, name)
 	}
 	return c, nil
 }
 
-// good reports whether a seed passes without a mistake.
-func (h *Hunt) good(ctx context.Context, r *Runner, seed uint64) (bool, error) {
-	if h.Bad == nil {
-		h.Bad = map[uint64]string{}
+// good reports whether the plan in a file passes without a mistake.
+func (h *Hunt) good(ctx context.Context, r *Runner, name PlanName, file string, seed uint64) (bool, error) {
+	if passes, known := h.passes[name]; known {
+		return passes, nil
 	}
-	check, known := h.Bad[seed]
-	if !known {
-		list, err := r.Run(ctx, None, seed, seed)
-		if err != nil {
-			return false, fmt.Errorf("without a mistake: %w", err)
-		}
-		check = list[0].Check
-		h.Bad[seed] = check
+	found, err := r.RunScenario(ctx, None, file, seed)
+	if err != nil {
+		return false, fmt.Errorf("without a mistake: %w", err)
 	}
-	return check == "", nil
+	if h.passes == nil {
+		h.passes = map[PlanName]bool{}
+	}
+	h.passes[name] = !found.Caught()
+	return !found.Caught(), nil
 }

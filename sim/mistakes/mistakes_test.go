@@ -5,7 +5,7 @@ package mistakes_test
 import (
 	"os"
 	"path/filepath"
-	"slices"
+	"sync"
 	"testing"
 
 	"github.com/causeway-sync/causeway/sim"
@@ -13,12 +13,12 @@ import (
 	"github.com/causeway-sync/causeway/sim/scenario"
 )
 
-// fallbackSeeds are tried when the seeds written down do not catch a mistake any
+// fallbackSeeds are tried when the plans written down do not catch a mistake any
 // more, because the simulator or the code has changed since.
-const fallbackSeeds = 60
+const fallbackSeeds = 200
 
-// TestMistakesAreCaught makes each mistake and lets the simulator find it: at the
-// seeds written down, which are to pass without the mistake.
+// TestMistakesAreCaught makes each mistake and lets the simulator find it: in the
+// plans written down, which are to pass without the mistake.
 func TestMistakesAreCaught(t *testing.T) {
 	t.Parallel()
 	list, r := build(t)
@@ -40,8 +40,8 @@ func TestMistakesAreCaught(t *testing.T) {
 			if !ok {
 				t.Fatalf("it is not written down how %s is caught: run make mistakes", m.Name)
 			}
-			for _, seed := range c.Seeds {
-				if good[seed] && run(t, r, m.Name, seed).Caught() {
+			for _, name := range c.Plans {
+				if good[name]() && run(t, r, m.Name, name).Caught() {
 					return
 				}
 			}
@@ -51,9 +51,9 @@ func TestMistakesAreCaught(t *testing.T) {
 				t.Fatal(err)
 			}
 			if again.Needed == 0 {
-				t.Fatalf("%s (%s) is not caught at seeds %v, nor at 1 to %d: run make mistakes", m.Name, m.Says, c.Seeds, fallbackSeeds)
+				t.Fatalf("%s (%s) is not caught by the plans %v, nor at the seeds 1 to %d: run make mistakes", m.Name, m.Says, c.Plans, fallbackSeeds)
 			}
-			t.Logf("%s is caught at seed %d, no more at %v: run make mistakes", m.Name, again.Seeds[0], c.Seeds)
+			t.Logf("%s is caught by %s, no more by %v: run make mistakes", m.Name, again.Plans[0], c.Plans)
 		})
 	}
 }
@@ -81,7 +81,7 @@ func (a aimed) mustCatch(t *testing.T, r *mistakes.Runner) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if !found[0].Caught() {
+	if !found.Caught() {
 		t.Errorf("%s, seed %d: %s is not caught; the excuses are %v", a.scenario, a.seed, a.mistake, sound.Excused)
 	}
 }
@@ -103,25 +103,28 @@ func TestHarmlessChangesPass(t *testing.T) {
 				t.Fatal(err)
 			}
 			if c.Needed != 0 {
-				t.Errorf("seed %d of %s (%s): %s: %s", c.Seeds[0], m.Name, m.Says, c.Check, c.Text)
+				t.Errorf("plan %s of %s (%s): %s: %s", c.Plans[0], m.Name, m.Says, c.Check, c.Text)
 			}
 		})
 	}
 }
 
-// passing tells which of the seeds written down pass without a mistake.
-func passing(t *testing.T, r *mistakes.Runner, known map[string]mistakes.Catch) map[uint64]bool {
+// passing returns, for each plan that is written down, a function that reports whether the plan passes without a mistake.
+// The plan runs when the first mistake needs it.
+func passing(t *testing.T, r *mistakes.Runner, known map[string]mistakes.Catch) map[mistakes.PlanName]func() bool {
 	t.Helper()
-	var seeds []uint64
+	good := map[mistakes.PlanName]func() bool{}
 	for _, c := range known {
-		seeds = append(seeds, c.Seeds...)
-	}
-	slices.Sort(seeds)
-	good := map[uint64]bool{}
-	for _, seed := range slices.Compact(seeds) {
-		found := run(t, r, mistakes.None, seed)
-		if good[seed] = !found.Caught(); found.Caught() {
-			t.Logf("seed %d counts for nothing: without a mistake %s: %s", seed, found.Check, found.Text)
+		for _, name := range c.Plans {
+			good[name] = sync.OnceValue(func() bool {
+				found, err := r.RunKept(t.Context(), mistakes.None, name)
+				if err != nil {
+					t.Error(err)
+				} else if found.Caught() {
+					t.Logf("plan %s counts for nothing: without a mistake %s: %s", name, found.Check, found.Text)
+				}
+				return err == nil && !found.Caught()
+			})
 		}
 	}
 	return good

@@ -12,11 +12,14 @@ import (
 	"strings"
 )
 
+// ChosenEnv is the variable of the environment that chooses a mistake in a woven build. Its value is the mistake's index in
+// the list, plus one.
+const ChosenEnv = "CAUSEWAY_MISTAKE"
+
 // The package that tells which mistake is chosen. It is there in the overlay only.
 const (
 	chosenDir    = "sim/mistakes/chosen"
 	chosenModule = "github.com/causeway-sync/causeway/" + chosenDir
-	chosenEnv    = "CAUSEWAY_MISTAKE"
 	chosenSource = `// Package chosen is generated: it says which mistake is made.
 package chosen
 
@@ -29,7 +32,7 @@ import (
 var Mistake = number()
 
 func number() int {
-	n, err := strconv.Atoi(os.Getenv("` + chosenEnv + `"))
+	n, err := strconv.Atoi(os.Getenv("` + ChosenEnv + `"))
 	if err != nil {
 		return 0
 	}

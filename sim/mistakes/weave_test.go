@@ -145,7 +145,7 @@ func TestParse(t *testing.T) {
 func TestCaughtFile(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	list := []Catch{{Mistake: "a-b", Needed: 3, Seeds: []uint64{3, 17}, Check: "stamps rise"}, {Mistake: "c", Needed: 1, Seeds: []uint64{1}, Check: "x, y"}}
+	list := []Catch{{Mistake: "a-b", Needed: 3, Plans: []PlanName{"3-ab12cd", "17-ef3456"}, Check: "stamps rise"}, {Mistake: "c", Needed: 1, Plans: []PlanName{"1-ab12cd"}, Check: "x, y"}}
 	if err := WriteCaught(dir, "caught.txt", list); err != nil {
 		t.Fatal(err)
 	}
@@ -154,7 +154,7 @@ func TestCaughtFile(t *testing.T) {
 		t.Fatal(err)
 	}
 	for i, c := range got {
-		if w := list[i]; c.Mistake != w.Mistake || c.Needed != w.Needed || c.Check != w.Check || len(c.Seeds) != len(w.Seeds) || c.Seeds[0] != w.Seeds[0] {
+		if w := list[i]; c.Mistake != w.Mistake || c.Needed != w.Needed || c.Check != w.Check || len(c.Plans) != len(w.Plans) || c.Plans[0] != w.Plans[0] {
 			t.Errorf("read back %+v, want %+v", c, w)
 		}
 	}

@@ -64,15 +64,14 @@ func TestEveryCheckBelongsToAStage(t *testing.T) {
 func TestExpectedFailuresNameAKnownIssue(t *testing.T) {
 	t.Parallel()
 	rows := wordsAfter(t, "docs/reference/known-issues.md", `\| `)
-	for _, list := range []string{"sim/testdata/gate.txt", "judge/pairs/seeds.txt"} {
-		text, err := os.ReadFile(filepath.Join(need.Repository(t), list))
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, match := range regexp.MustCompile(`(?m)^[^#\n]*known-issue ([a-z0-9-]+)`).FindAllStringSubmatch(string(text), -1) {
-			if !slices.Contains(rows, "`"+match[1]+"`") {
-				t.Errorf("%s expects the failure %s, which is not among the known issues", list, match[1])
-			}
+	const list = "judge/pairs/seeds.txt"
+	text, err := os.ReadFile(filepath.Join(need.Repository(t), list))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, match := range regexp.MustCompile(`(?m)^[^#\n]*known-issue ([a-z0-9-]+)`).FindAllStringSubmatch(string(text), -1) {
+		if !slices.Contains(rows, "`"+match[1]+"`") {
+			t.Errorf("%s expects the failure %s, which is not among the known issues", list, match[1])
 		}
 	}
 }

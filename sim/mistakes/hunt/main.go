@@ -1,4 +1,4 @@
-// Command hunt looks for the seeds that catch each seeded mistake and writes
+// Command hunt looks for the plans that catch each seeded mistake and writes
 // down what it found: see package mistakes. It tries those first that are written
 // down already. It exits with 1 if a mistake is not caught, or a harmless change is.
 package main
@@ -43,9 +43,9 @@ func run(ctx context.Context, args []string) error {
 	flags.StringVar(&o.docs, "docs", mistakes.TableFile, "file for the table for people, below root")
 	flags.Uint64Var(&o.seeds, "seeds", mistakes.MaxSeeds, "seeds to try for each mistake")
 	flags.Uint64Var(&o.harmless, "harmless", 100, "seeds to try for each harmless change")
-	flags.IntVar(&o.more, "more", 2, "further seeds to find that catch a mistake")
+	flags.IntVar(&o.more, "more", 2, "further plans to find that catch a mistake")
 	flags.DurationVar(&o.limit, "limit", 30*time.Minute, "time for each mistake")
-	flags.BoolVar(&o.afresh, "afresh", false, "do not try the seeds that are written down")
+	flags.BoolVar(&o.afresh, "afresh", false, "do not try the plans that are written down")
 	if err := flags.Parse(args); err != nil {
 		return err
 	}
@@ -127,10 +127,10 @@ func hunt(ctx context.Context, o *options, dir string, list []mistakes.Mistake) 
 		if err != nil {
 			wrong = append(wrong, err)
 		}
-		fmt.Printf("%-32s %5d %v %q %q ignored %d, %v\n", m.Name, c.Needed, c.Seeds, c.Check, c.Text, c.Ignored, took)
+		fmt.Printf("%-32s %5d %v %q %q ignored %d, %v\n", m.Name, c.Needed, c.Plans, c.Check, c.Text, c.Ignored, took)
 		switch {
 		case m.Harmless && c.Needed != 0:
-			wrong = append(wrong, fmt.Errorf("%s is harmless, yet seed %d says %s: %s", m.Name, c.Seeds[0], c.Check, c.Text))
+			wrong = append(wrong, fmt.Errorf("%s is harmless, yet plan %s says %s: %s", m.Name, c.Plans[0], c.Check, c.Text))
 		case !m.Harmless && c.Needed == 0:
 			wrong = append(wrong, fmt.Errorf("%s was not caught within %d seeds", m.Name, o.seeds))
 		case !m.Harmless && !m.Missed:
@@ -138,6 +138,11 @@ func hunt(ctx context.Context, o *options, dir string, list []mistakes.Mistake) 
 		}
 	}
 	wrong = append(wrong, mistakes.WriteCaught(o.root, o.out, caught), mistakes.WriteTable(o.root, o.docs, list, caught))
+	unused, err := mistakes.UnusedPlans(o.root, caught)
+	wrong = append(wrong, err)
+	for _, file := range unused {
+		wrong = append(wrong, os.Remove(file))
+	}
 	return errors.Join(wrong...)
 }
 
@@ -147,11 +152,12 @@ func one(ctx context.Context, o *options, r *mistakes.Runner, h *mistakes.Hunt, 
 	defer cancel()
 	start := time.Now()
 	c, err := h.Again(ctx, r, known)
-	if err == nil && len(c.Seeds) == 0 {
+	if err == nil && len(c.Plans) == 0 {
 		c, err = h.For(ctx, r, name)
 		if c.Needed != 0 {
 			c.Needed += h.First - 1 // skipped seeds count
 		}
+		err = errors.Join(err, mistakes.KeepPlans(o.root, c))
 	}
 	return c, time.Since(start).Round(time.Millisecond), err
 }

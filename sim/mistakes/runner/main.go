@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"runtime/debug"
 	"strconv"
 	"strings"
 	"syscall"
@@ -26,6 +27,8 @@ import (
 const patience = 30 * time.Second
 
 func main() {
+	debug.SetGCPercent(800) // as causeway sim explore does: a run makes little that lasts
+	debug.SetMemoryLimit(1 << 30)
 	if err := run(os.Args[1:]); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(2)
@@ -33,8 +36,8 @@ func main() {
 }
 
 func run(args []string) error {
-	if len(args) != 2 && len(args) != 3 {
-		return errors.New("usage: runner FIRST LAST [SCENARIO]")
+	if len(args) != 3 {
+		return errors.New("usage: runner FIRST LAST SCENARIO.yaml|MISTAKE")
 	}
 	first, err := strconv.ParseUint(args[0], 10, 64)
 	if err != nil {
@@ -45,7 +48,7 @@ func run(args []string) error {
 		return fmt.Errorf("last seed: %w", err)
 	}
 	for seed := first; seed <= last; seed++ {
-		p, err := planOf(seed, args[2:])
+		p, err := planOf(seed, args[2])
 		if err != nil {
 			return err
 		}
@@ -63,16 +66,16 @@ func run(args []string) error {
 	return nil
 }
 
-// planOf loads the scenario file, or draws a plan if there is none.
-func planOf(seed uint64, files []string) (*plan.Plan, error) {
-	if len(files) == 0 {
-		return mistakes.PlanOf(seed), nil
+// planOf loads a scenario file, or draws a plan for the hunt of a mistake.
+func planOf(seed uint64, source string) (*plan.Plan, error) {
+	if !strings.HasSuffix(source, ".yaml") {
+		return mistakes.PlanOf(source, seed), nil
 	}
-	data, err := os.ReadFile(files[0])
+	data, err := os.ReadFile(source)
 	if err != nil {
 		return nil, err
 	}
-	return scenario.Load(files[0], data, seed, nil)
+	return scenario.Load(source, data, seed, nil)
 }
 
 // watched runs a seed, whether it ends or not.

@@ -1,0 +1,320 @@
+# Written by the simulator.
+drawn: true
+name: ""
+shows: ""
+length: 1m17.299767155s
+settle: 4m
+required: 0
+messages: false
+whole_spaces: true
+history: 1.834409766s
+retention: 10.746516887s
+mixed: 103
+tool_calls: 2
+timing: {}
+nodes:
+  - {core: core-1, drift: -3ppm}
+  - {core: core-2, drift: -0.5ppm}
+  - {core: core-3, drift: -13ppm}
+  - {edge: edge-1, spaces: ["*"], drift: 23ppm, ntp: true, site: shop}
+  - {edge: edge-2, spaces: ["*"], drift: 48.75ppm, clock: -10m57.899473266s, join: 58.71335133s, site: yard}
+  - {edge: edge-3, spaces: ["*"], drift: 9ppm, compress: true, site: shop}
+  - {edge: edge-4, spaces: ["*"], drift: 21.75ppm, clock: -8h20m22.835661538s, join: 1m10.415053627s, site: shop}
+  - {edge: edge-5, spaces: ["*"], drift: -27.75ppm, compress: true, site: shop}
+links:
+  default: {delay: 11.341369ms, jitter: 2.723109ms}
+time: {poll: 2.332654556s, servers: [{name: ntp-2, delay: 2.682493ms, jitter: 2.534815ms, loss: 6.284733836726063%, conduct: slowing, from: 10.085122474s, for: 1m17.052280216s}, {name: ntp-1, delay: 32.95041ms, jitter: 343.01µs}, {name: ntp-3, delay: 43.712604ms, jitter: 27.964468ms}]}
+workload: {clients: 5, sessions: 4, every: 1.218911363s, batch: 2, roam: 23.544413506006892%, same: 47.153054890431%, keyed: 70.99646753489762%, core: 6.259768183503467%, large: 4.9985083440542165%, mix: {open: 6, append: 50, edit: 5, redact: 1, add: 72, insert: 4, remove: 2, move: 6, read: 12, changes: 1}, ttl: 29.567930305s}
+calls:
+  - {at: 11.379526235s, client: pile, node: edge-3, open: before-the-pile, space: default, keyed: true}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-0, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-1, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-2, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-3, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-4, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-5, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-6, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-7, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-8, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-9, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-10, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-11, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-12, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-13, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-14, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-15, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-16, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-17, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-18, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-19, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-20, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-21, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-22, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-23, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-24, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-25, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-26, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-27, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-28, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-29, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-30, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-31, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-32, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-33, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-34, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-35, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-36, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-37, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-38, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-39, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-40, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-41, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-42, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-43, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-44, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-45, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-46, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-47, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-48, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-49, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-50, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-51, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-52, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-53, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-54, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-55, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-56, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-57, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-58, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-59, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-60, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-61, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-62, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-63, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-64, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-65, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-66, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-67, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-68, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-69, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-70, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-71, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-72, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-73, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-74, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-75, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-76, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-77, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-78, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-79, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-80, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-81, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-82, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-83, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-84, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-85, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-86, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-87, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-88, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-89, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-90, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-91, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-92, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-93, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-94, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-95, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-96, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-97, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-98, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-99, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-100, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-101, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-102, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-103, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-104, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-105, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-106, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-107, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-108, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-109, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-110, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-111, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-112, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-113, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-114, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-115, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-116, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-117, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-118, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-119, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-120, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-121, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-122, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-123, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-124, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-125, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-126, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-127, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-128, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-129, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-130, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-131, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-132, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-133, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-134, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-135, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-136, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-137, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-138, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-139, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-140, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-141, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-142, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-143, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-144, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-145, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-146, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-147, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-148, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-149, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-150, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-151, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-152, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-153, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-154, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-155, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-156, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-157, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-158, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-159, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-160, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-161, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-162, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-163, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-164, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-165, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-166, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-167, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-168, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-169, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-170, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-171, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-172, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-173, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-174, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-175, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-176, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-177, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-178, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-179, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-180, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-181, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-182, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-183, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-184, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-185, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-186, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-187, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-188, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-189, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-190, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-191, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-192, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-193, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-194, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-195, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-196, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-197, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-198, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-199, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-200, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-201, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-202, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-203, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-204, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-205, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-206, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-207, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-208, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-209, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-210, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-211, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-212, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-213, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-214, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-215, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-216, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-217, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-218, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-219, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-220, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-221, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-222, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-223, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-224, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-225, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-226, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-227, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-228, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-229, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-230, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-231, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-232, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-233, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-234, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-235, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-236, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-237, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-238, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-239, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-240, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-241, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-242, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-243, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-244, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-245, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-246, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-247, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-248, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-249, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-250, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-251, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-252, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-253, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-254, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-255, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-256, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-257, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-258, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-259, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-260, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-261, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-262, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-263, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-264, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-265, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-266, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-267, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-268, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-269, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-270, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-271, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-272, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-273, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-274, space: default, keyed: true, ttl: 5s}
+  - {at: 15.379526235s, client: pile, node: edge-3, open: pile-275, space: default, keyed: true, ttl: 5s}
+faults:
+  - {at: 9.144859543s, for: 9.660989494s, move_link: {nodes: [edge-5], to: [core-3]}}
+  - {at: 14.379526235s, for: 20s, partition: {nodes: [edge-3]}}
+  - {at: 14.379526235s, for: 500ms, restore: {nodes: [edge-3], ago: 4s, memory: true}}
+  - {at: 16.087104535s, for: 8.861519309s, bit_flip: {nodes: [edge-1], class: op}}
+  - {at: 18.940187387s, for: 17.836441292s, crash: {nodes: [edge-1]}}
+  - {at: 21.237222566s, for: 14.191148423s, degrade: {nodes: [core-1, edge-1, edge-3, edge-5], delay: 250.507898ms, jitter: 683.26495ms, loss: {chance: 31.251524028569133%, correlation: 37.282783069551473%, keep_mean: true}, bandwidth: 78494B/s}}
+  - {at: 24.379526235s, for: 30s, stop: {nodes: [core-3, edge-1]}}
+  - {at: 34.521893785s, for: 28.910260393s, partition: {nodes: [edge-3]}}
+  - {at: 51.050699656s, for: 170.898568ms, pause: {nodes: [core-3], suspend: true}}
+  - {at: 51.705002522s, for: 34.603941787s, degrade: {nodes: [edge-1, edge-2, edge-4], delay: 821.570099ms, jitter: 336.76216ms, loss: {chance: 32.40560716926739%, correlation: 30.011405246092604%, keep_mean: true}, bandwidth: 47553B/s}}
+  - {at: 55.376193598s, for: 1m6.524788541s, partition: {nodes: [edge-1, edge-2, edge-3, edge-4, edge-5], from: [core-1, core-2, core-3]}}
+  - {at: 1m10.701407574s, for: 35.529747462s, flap: {nodes: [core-1, core-2, core-3, edge-5], direction: to, up: 709.578036ms, down: 5.646687657s}}
+  - {at: 1m14.19023152s, for: 790.663664ms, stream_loss: {nodes: [core-1], count: 86}}
+expect: {converge: true}

@@ -1,0 +1,1095 @@
+# Written by the simulator.
+drawn: true
+name: ""
+shows: ""
+length: 1m48.330172661s
+settle: 4m
+required: 0
+messages: false
+pack_frames: true
+whole_spaces: true
+timing: {}
+nodes:
+  - {core: core-1, drift: 45.75ppm}
+  - {core: core-2, drift: 42ppm}
+  - {core: core-3, drift: -21.25ppm}
+  - {edge: edge-1, spaces: ["*"], drift: 9ppm, site: shop}
+  - {edge: edge-2, spaces: ["*"], drift: 39.25ppm, clock: 54m39.933571068s, ntp: true, site: shop}
+  - {edge: edge-3, spaces: ["*"], drift: -17.75ppm, site: shop}
+  - {edge: edge-4, spaces: ["*"], drift: 17.75ppm, clock: -18m17.083800282s, site: shop}
+  - {edge: edge-5, spaces: ["*"], drift: 6ppm, compress: true, site: shop}
+links:
+  default: {delay: 35.280104ms, jitter: 25.91358ms}
+  between:
+    - {nodes: [edge-3], delay: 135.148083ms, jitter: 16.204606ms, loss: 0.0545837080841105%}
+time: {poll: 1.905877474s, servers: [{name: ntp-1, delay: 19.304751ms, jitter: 7.049363ms, loss: 2.022683281238813%}, {name: ntp-2, delay: 63.209305ms, jitter: 15.799774ms}, {name: ntp-3, delay: 1.254247ms, jitter: 1.1249ms}]}
+workload: {clients: 6, sessions: 6, every: 1.374769269s, batch: 1, roam: 19.73907779590609%, same: 57.46304257966555%, keyed: 76.40450894882631%, core: 25.472434927802046%, mix: {append: 50, edit: 5, redact: 1, add: 6, insert: 4, move: 3, read: 12, changes: 1}, ttl: 57.454194139s, at_cores: true}
+calls:
+  - {at: 46.752937ms, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 372.441443ms, client: typist0, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 3.377s}]}
+  - {at: 634.111063ms, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 879.021339ms, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1.198415659s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1.384993197s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1.405920312s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1.665448292s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1.67757168s, client: typist1, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 1.553s}]}
+  - {at: 1.79586887s, client: typist1, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 5.165s, node: edge-3}, {after: 9.895s, node: edge-4}]}
+  - {at: 1.811415117s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 1.936853876s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 1.972918814s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1.989813327s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 2.149016306s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 2.184389901s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 2.241653947s, client: typist1, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 6.639s, node: edge-3}]}
+  - {at: 2.363550651s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 2.385711352s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 2.672861623s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 2.755067605s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 2.768015736s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 3.030433225s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 3.044806059s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 3.321495825s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 3.323897022s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 3.487034528s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 3.550783044s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 3.644304014s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 3.786965682s, client: typist0, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 6.279s, always: true}, {after: 11.21s, node: edge-5}]}
+  - {at: 3.802841002s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 4.189759985s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 4.331521733s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 4.652794335s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 4.663983504s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 4.733515226s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 5.07549231s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 5.191050099s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.267310506s, client: typist1, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 5.889s}]}
+  - {at: 5.310312088s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.353091698s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.415024988s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 5.441353086s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 5.561141498s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.723005658s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 5.76324867s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 5.793719004s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 5.823249875s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.835223879s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 6.469624071s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 6.598482253s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 6.888909573s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.681s}, {after: 11.319s, node: edge-5}]}
+  - {at: 6.966047068s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 7.067764131s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 7.182283587s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 7.186727718s, client: typist0, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 5.264s, always: true}, {after: 11.93s, node: edge-1}]}
+  - {at: 7.207344787s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 7.42584772s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 7.593238808s, client: typist1, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 3.481s}]}
+  - {at: 7.750955464s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 8.049071242s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.583s, node: edge-2}, {after: 5.07s}]}
+  - {at: 8.124167873s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 8.210719513s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 8.393580861s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 8.645433256s, client: typist1, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 6.522s, always: true}, {after: 10.641s, node: edge-3}]}
+  - {at: 8.744744191s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 8.955554507s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 9.10855047s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 9.251492542s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 9.252773808s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 9.379476873s, client: typist0, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 7.913s, node: core-1}, {after: 9.819s, node: edge-2}]}
+  - {at: 9.383983022s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 9.513931089s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 9.547917357s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 9.554388853s, client: typist0, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 3.696s}]}
+  - {at: 9.557601151s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 9.593406993s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 9.62747959s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 9.770050733s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 9.850460593s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 10.022262857s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 10.08773098s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 10.179999673s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 10.323570078s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 10.520656037s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 10.693235277s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 10.791016141s, client: typist0, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 3.9s, always: true}, {after: 7.032s}]}
+  - {at: 11.06090668s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 11.103935039s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 11.215094501s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 11.421722172s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 11.549910486s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 306ms, always: true}]}
+  - {at: 11.597199862s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 11.601791244s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 11.654028467s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 11.664049651s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 11.664172765s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 11.713223997s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 11.727949172s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 11.745056761s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 11.767402741s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.298s}]}
+  - {at: 11.855062851s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 11.90441464s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 11.908594813s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 11.939166295s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 11.978627022s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 12.100286052s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 12.200521932s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 12.451338035s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 12.466074125s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 12.999676924s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 13.0985366s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 13.12652857s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 13.210242506s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.925s}, {after: 11.945s, node: edge-3}]}
+  - {at: 13.234189472s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 13.480173737s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 13.505249997s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.322s}, {after: 3.041s}]}
+  - {at: 13.649677057s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 13.778736776s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 14.033363551s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 14.12749406s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 14.206021687s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 14.251338342s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 14.343172231s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 14.349797358s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 14.415574467s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 14.449341301s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 14.643540193s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 14.683793153s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 14.807074934s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 14.927772474s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 14.999490447s, client: typist0, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 8.409s, always: true}, {after: 12.687s}]}
+  - {at: 15.036028682s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 15.051601739s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 15.211900527s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 15.214624607s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 15.273443994s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 15.274748401s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 15.32212675s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 15.333601923s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 15.334680548s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 15.768561886s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 15.826677551s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 16.024509864s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 16.305192507s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 16.46213894s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 16.537120475s, client: typist0, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 3.168s, node: edge-5, always: true}, {after: 4.025s}]}
+  - {at: 16.639229132s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.083s}]}
+  - {at: 16.651695104s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 16.805272708s, client: typist0, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 2.68s, node: core-2}, {after: 5.899s, always: true}]}
+  - {at: 16.920113997s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 16.955041401s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.026s, node: core-3, always: true}]}
+  - {at: 16.960698798s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 16.962126728s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 17.136861505s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 17.417777837s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 17.585635688s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 688ms, node: core-1}]}
+  - {at: 17.849752239s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 17.885058479s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 17.911434814s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 17.944893274s, client: typist0, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 3.03s, node: core-1}, {after: 4.089s}]}
+  - {at: 17.958001788s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.873s}]}
+  - {at: 18.160211919s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 18.283746228s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 18.367774746s, client: typist0, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 5.907s}]}
+  - {at: 18.376467676s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 18.388706141s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.764s}]}
+  - {at: 18.53908531s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 18.566239529s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 18.753907593s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 19.441119287s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 19.687890415s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 19.743226198s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 19.749099791s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 19.863901365s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 20.025925407s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 20.108924957s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 20.181407499s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.617s, node: core-1}, {after: 6.565s}]}
+  - {at: 20.246791885s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 20.27216125s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 20.346324964s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 20.490501379s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 20.540503546s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 20.616980065s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 158ms}]}
+  - {at: 20.769030445s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 20.783443562s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 20.804407179s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 20.822825443s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 20.856434197s, client: typist0, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 7.032s}]}
+  - {at: 20.942929189s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 21.173389608s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 21.209808318s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 21.21566879s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 21.499301483s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 21.626528839s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 21.774733184s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 21.824271142s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 21.929044856s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 21.930479677s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 22.259380858s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 22.409208832s, client: typist1, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 7.797s, node: edge-5}, {after: 9.349s, always: true}]}
+  - {at: 22.423205903s, client: typist1, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 7.696s}, {after: 16.021s, node: core-3}]}
+  - {at: 22.652718936s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 22.658255556s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 22.687804106s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 22.774232328s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.392s}]}
+  - {at: 22.777062256s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 22.798102042s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.434s, node: core-2}, {after: 9.867s, always: true}]}
+  - {at: 22.818907399s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 22.868467075s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 22.955667762s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 23.101773502s, client: typist1, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 4.317s, always: true}, {after: 12.059s}]}
+  - {at: 23.22769133s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 23.45366709s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.329s}, {after: 11.835s}]}
+  - {at: 23.577076085s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 23.632397218s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 23.731155087s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 23.920681116s, client: typist1, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 2.288s}, {after: 4.495s}]}
+  - {at: 24.028195131s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 24.033442141s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 24.196108454s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 24.19742162s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 24.263418341s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 24.338199079s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 24.462617155s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 24.489801825s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 24.759063332s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 24.932863779s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.34s}]}
+  - {at: 24.952861697s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 25.009857065s, client: typist0, node: core-3, text: s0, space: default, keyed: true, retries: [{after: 5.759s}, {after: 10.102s}]}
+  - {at: 25.192113237s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 25.328697557s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.695s, always: true}]}
+  - {at: 25.347340393s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 25.381288831s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 25.405042399s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 25.446203163s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 25.465246209s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 25.475551824s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 25.604238629s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 25.622345067s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 25.745665105s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 25.746237259s, client: typist1, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 8.459s}, {after: 8.912s}]}
+  - {at: 25.954596537s, client: typist1, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 8.613s, always: true}, {after: 13.231s}]}
+  - {at: 26.075087783s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 26.231395607s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 26.238151492s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 26.249051766s, client: typist0, node: core-3, text: s0, space: default, keyed: true, retries: [{after: 675ms, always: true}, {after: 3.266s, always: true}]}
+  - {at: 26.431216064s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 26.484319076s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 26.561301354s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 26.580305465s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 26.741020109s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 26.766798443s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 26.792156507s, client: typist0, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 8.475s, always: true}, {after: 13.561s}]}
+  - {at: 26.950572086s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 27.07434845s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 27.118943483s, client: typist1, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 8.711s, node: core-2, always: true}, {after: 13.961s, always: true}]}
+  - {at: 27.127345534s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 27.157645942s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.056s}]}
+  - {at: 27.170733058s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 27.45550944s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 27.482276331s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 27.595225271s, client: typist1, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 4.749s}, {after: 9.251s, always: true}]}
+  - {at: 27.613067431s, client: typist1, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 7.741s}]}
+  - {at: 27.619624113s, client: typist0, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 6.958s}]}
+  - {at: 27.663218189s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 27.685341904s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 27.711557609s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 27.808892033s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.316s}, {after: 14.041s}]}
+  - {at: 27.854563402s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 27.885154951s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.643s, node: edge-3}]}
+  - {at: 27.893056168s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 27.996232218s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 28.017022264s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 28.021127264s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 28.26058036s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 28.316393102s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 28.3232364s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 28.339923148s, client: typist0, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 3.152s, always: true}, {after: 9.892s, node: core-3, always: true}]}
+  - {at: 28.478490055s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 28.569669789s, client: typist0, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 2.86s, node: core-2, always: true}]}
+  - {at: 28.607226424s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 28.795864027s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 28.820536907s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 28.883167815s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.942s, node: edge-5}, {after: 9.488s, node: edge-5}]}
+  - {at: 29.040295545s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.383s}, {after: 12.957s, always: true}]}
+  - {at: 29.124357578s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 29.634597577s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 29.844084536s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 29.978273222s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 30.136801804s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 30.16160373s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 30.192343922s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 30.231519013s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 30.316697177s, client: typist0, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 3.781s}, {after: 10.538s}]}
+  - {at: 30.402590788s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 30.558973831s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 30.584480607s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 30.668922904s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 31.040268855s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 31.066436242s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 31.083458978s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 31.202572281s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 31.246769037s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 31.292375351s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 31.545211496s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.025s, node: core-3}, {after: 5.668s}]}
+  - {at: 31.694476751s, client: typist0, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 3.289s, always: true}, {after: 4.284s, always: true}]}
+  - {at: 31.848841769s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.539s, node: edge-5, always: true}, {after: 6.912s, node: edge-5}]}
+  - {at: 31.86959564s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 32.033307561s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 32.071017884s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 32.139422817s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 32.296362831s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 32.311862142s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 32.43738264s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 32.573243375s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 32.593358171s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.666s, node: edge-1}, {after: 5.593s}]}
+  - {at: 32.784762213s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 32.838418094s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 32.885432533s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 32.901242749s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.109s, always: true}]}
+  - {at: 33.006108818s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.31s}]}
+  - {at: 33.066298327s, client: typist1, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 7.38s}]}
+  - {at: 33.07775879s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 33.100742789s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 33.215842989s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 33.225671372s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 33.263553024s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 33.276595842s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 33.307049691s, client: typist0, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 2.674s, always: true}]}
+  - {at: 33.375871024s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 33.393018857s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 33.51635607s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 33.68329777s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 33.70891194s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 793ms}, {after: 3.479s, node: edge-1}]}
+  - {at: 33.725782171s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 33.890199036s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 33.90063755s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 34.030299496s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 34.236742964s, client: typist1, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 1.239s, node: edge-1}, {after: 9.337s}]}
+  - {at: 34.247156905s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 34.573138872s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 34.624344398s, client: typist0, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 5.628s, always: true}]}
+  - {at: 34.713403167s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 34.738263532s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 34.848839682s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 34.919278025s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 34.938350867s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 34.976098641s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 35.037091795s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 35.161603074s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 35.30022649s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 35.309225879s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 35.309687807s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 35.349650886s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 35.468505299s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 35.569010162s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.006s, node: edge-3}, {after: 7.852s}]}
+  - {at: 35.574947275s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 35.575206888s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 35.598403598s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 35.672255219s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 35.682346105s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 35.742543836s, client: typist0, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 3.495s}]}
+  - {at: 35.948005044s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 35.982818075s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 35.990952399s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 36.023028085s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 36.073543544s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 36.133671232s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 36.239598151s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 36.272584625s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 36.599786703s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 36.60128496s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 36.698026252s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 36.729479815s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 36.731480803s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 36.786683957s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 36.901284261s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 37.00507545s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 37.121693171s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 37.1398992s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 37.300980465s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 37.445667603s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.408s, node: edge-1}, {after: 15.489s, node: core-1}]}
+  - {at: 37.515965395s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 37.552356432s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 37.558669566s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 37.599191706s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 37.64556252s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.1s}]}
+  - {at: 37.75003263s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 37.833278107s, client: typist0, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 3.02s, node: core-1, always: true}]}
+  - {at: 37.9038922s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 37.985977718s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 38.087072547s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 38.116787719s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 38.260961813s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.258s, always: true}]}
+  - {at: 38.320845228s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 38.364421225s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 38.454865752s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.496s, node: edge-5}, {after: 14.329s, always: true}]}
+  - {at: 38.45590634s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 38.594219968s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 38.902654123s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 39.046360758s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 39.049218429s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 39.093086228s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 39.112597997s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 39.209630846s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 39.261658577s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.274s, node: core-2}, {after: 4.837s}]}
+  - {at: 39.374445063s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 39.466936569s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 39.530854806s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 39.707856492s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 39.841384076s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 39.978347443s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 40.001024993s, client: typist0, node: core-3, text: s0, space: default, keyed: true, retries: [{after: 1.674s}, {after: 3.305s, always: true}]}
+  - {at: 40.067042873s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 40.129608725s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 40.135635298s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 40.325958341s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 40.583210049s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 40.584693534s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 40.959951298s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 41.017728591s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 41.055202808s, client: typist0, node: core-3, text: s0, space: default, keyed: true, retries: [{after: 1.056s}]}
+  - {at: 41.069654305s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 41.203661704s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.842s}, {after: 11.287s, node: edge-1}]}
+  - {at: 41.298351635s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 41.413219024s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 41.512637103s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 9.068s}, {after: 15.601s, node: edge-4}]}
+  - {at: 41.602597651s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.35s, always: true}]}
+  - {at: 41.609032084s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 41.957999777s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 42.081262747s, client: typist1, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 8.832s}]}
+  - {at: 42.203661896s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 42.37033317s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 42.399175632s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 42.492793364s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 42.563813841s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 42.589935746s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 42.592673881s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 42.679740416s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.457s}, {after: 9.605s}]}
+  - {at: 42.971957717s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 42.982663162s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 43.388612161s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 43.391163868s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 43.462092146s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 43.558041008s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 43.56109391s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 43.570645917s, client: typist1, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 465ms}]}
+  - {at: 43.692650793s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 160ms}, {after: 3.392s, always: true}]}
+  - {at: 43.806933455s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 44.071398847s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 44.118449942s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 44.127129341s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 44.158008781s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 44.299001391s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 44.333287154s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 44.49033513s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 44.583682376s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 44.586312664s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 44.681957384s, client: typist0, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 3.542s}, {after: 8.99s, always: true}]}
+  - {at: 44.777543616s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 44.778033082s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 44.890081779s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 44.943371339s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 45.145962597s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 45.424131233s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 45.595297028s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 45.744127092s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.25s, always: true}, {after: 13.215s, node: core-2}]}
+  - {at: 45.773825167s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 45.790131672s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 45.801375361s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.603s}, {after: 12.578s, always: true}]}
+  - {at: 45.901311652s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 46.078313984s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 46.181959014s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 46.310112591s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 46.324905897s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 46.401866633s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 46.500289279s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 46.577233386s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 46.658162778s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 46.708814128s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 46.762000581s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 47.037959143s, client: typist1, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 3.091s}, {after: 4.465s}]}
+  - {at: 47.04406644s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 47.084743112s, client: typist1, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 907ms}]}
+  - {at: 47.167354703s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 47.318919216s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 47.339841715s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.11s, always: true}, {after: 7.36s, always: true}]}
+  - {at: 47.390227439s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 47.532866996s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 47.55301311s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 47.682880538s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.364s, node: edge-1, always: true}]}
+  - {at: 47.7533582s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 555ms}, {after: 5.419s, always: true}]}
+  - {at: 47.807013099s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 47.824722619s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 47.922675719s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 48.373830943s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 48.421528982s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 48.492126638s, client: typist1, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 6.297s}]}
+  - {at: 48.573159602s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 48.815314736s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 49.017307475s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 49.107313782s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 49.1543173s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 49.186550552s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 49.25065453s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 49.35954351s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 49.838964203s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 50.040027656s, client: typist1, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 1.963s}, {after: 4.622s}]}
+  - {at: 50.1280775s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.181s}, {after: 11.728s}]}
+  - {at: 50.17866407s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 50.214972903s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 50.31860406s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 50.636913968s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 50.720250383s, client: typist0, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 6.778s}, {after: 10.353s}]}
+  - {at: 50.775222608s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 51.18456355s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 51.189111992s, client: typist1, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 6.865s, always: true}]}
+  - {at: 51.271762289s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 51.450375874s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 51.508963445s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 51.540722795s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 51.731936135s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 51.763304602s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 51.864210166s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 51.893866887s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 51.926688232s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 52.000797658s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 52.138042849s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 52.147217047s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 52.191311443s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 52.268131536s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 52.465874656s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 52.550308296s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 52.601157968s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 52.681511932s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 52.988095139s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 53.026588901s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 53.186216329s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 53.200964927s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 53.381149882s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 53.409286395s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 53.604357892s, client: typist1, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 5.361s}, {after: 6.804s, always: true}]}
+  - {at: 53.768106184s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 54.265389857s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 54.308882664s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 54.563514341s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 54.745440417s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 54.805442062s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 54.825207225s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 54.974414615s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 55.061926601s, client: typist0, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 1.883s, node: edge-2}]}
+  - {at: 55.153712757s, client: typist1, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 5.342s, always: true}]}
+  - {at: 55.39588003s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 55.496328748s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 55.503320011s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 55.526063321s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 55.630598346s, client: typist0, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 5.365s}]}
+  - {at: 55.73161013s, client: typist0, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 7.772s, node: edge-2}, {after: 10.868s, node: edge-1}]}
+  - {at: 55.76551634s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 56.486262974s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 56.612556153s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 56.701049289s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 56.998592255s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 57.025266166s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 57.133739475s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 57.413260601s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 57.770076876s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 57.827336041s, client: typist0, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 7.228s, node: edge-1}, {after: 10.059s, always: true}]}
+  - {at: 57.831906157s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 57.87274247s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 57.939311441s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 57.992608323s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 58.205984122s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 58.213279228s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 58.253091394s, client: typist1, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 7.698s, node: edge-5, always: true}]}
+  - {at: 58.276188501s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 58.305667636s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 58.343620113s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 58.431373612s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 58.459853738s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 58.469571935s, client: typist1, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 7.673s, node: edge-2}]}
+  - {at: 58.474725317s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 58.563019525s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 58.793377903s, client: typist1, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 1.838s}, {after: 7.902s}]}
+  - {at: 58.86207995s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 58.918869838s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 58.950962155s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 59.023149628s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 59.16431656s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 59.201392234s, client: typist1, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 3.165s, always: true}, {after: 4.473s, node: edge-4}]}
+  - {at: 59.372717483s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 59.405778236s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 59.457034292s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 59.573209946s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 59.578622929s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 59.634700899s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 59.648503951s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 59.690389865s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 267ms, node: edge-4, always: true}]}
+  - {at: 59.692889792s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 59.775774973s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 59.799518772s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 59.81162994s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 59.857235253s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m0.008616644s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m0.033478033s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m0.068987866s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m0.198105584s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m0.28617837s, client: typist1, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 2.117s, node: edge-2, always: true}]}
+  - {at: 1m0.295805027s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m0.317466879s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.548s}]}
+  - {at: 1m0.337988811s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m0.536378001s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m0.969509417s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.089s, node: edge-5}, {after: 13.504s, node: edge-1}]}
+  - {at: 1m1.059596979s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m1.062166131s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m1.084989432s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m1.215912306s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m1.249078311s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m1.36751085s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m1.392796458s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m1.411882885s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.019s}, {after: 7.578s, node: core-3}]}
+  - {at: 1m1.420677142s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m1.752379744s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 8.549s}]}
+  - {at: 1m1.760605503s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m1.761380066s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m1.906542981s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m1.986117467s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m2.127905184s, client: typist1, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 113ms}]}
+  - {at: 1m2.215820751s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m2.2213466s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m2.242815557s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m2.434081007s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m2.687798252s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m2.883896314s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m2.951248123s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m2.964559495s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 7.82s, node: edge-4, always: true}, {after: 9.637s}]}
+  - {at: 1m3.125222302s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.352s}, {after: 15.066s, node: edge-3, always: true}]}
+  - {at: 1m3.187651156s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.428s}, {after: 13.056s, node: core-1}]}
+  - {at: 1m3.223170466s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m3.236142878s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 2.971s, node: edge-5}, {after: 6.361s, always: true}]}
+  - {at: 1m3.296573013s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m3.404013307s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m3.446365744s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 6.182s, node: core-2}]}
+  - {at: 1m3.596892427s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m3.721751246s, client: typist1, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 8.891s, node: edge-5}, {after: 12.623s}]}
+  - {at: 1m3.855798171s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m3.909012744s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.562s}]}
+  - {at: 1m4.035472956s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.136s}]}
+  - {at: 1m4.198173032s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m4.443664396s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m4.551068887s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m4.712598983s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m4.759566098s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m4.971417955s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m5.139468332s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m5.140667993s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m5.313389102s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m5.377548567s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m5.422433219s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m5.462376854s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m5.507857953s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m5.645881568s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.432s}, {after: 6.313s}]}
+  - {at: 1m5.89038076s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m6.00887579s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m6.045694494s, client: typist1, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 4.332s, node: edge-1}, {after: 12.01s}]}
+  - {at: 1m6.0644327s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m6.093584702s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m6.195397687s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m6.373603699s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m6.565325482s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m6.701822869s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m7.010790096s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m7.237676108s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 4.155s, node: edge-5}]}
+  - {at: 1m7.313609867s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m7.51803422s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m7.57591858s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 8.741s, always: true}]}
+  - {at: 1m7.832160675s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.802s}]}
+  - {at: 1m7.88279745s, client: typist1, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 7.058s}]}
+  - {at: 1m8.198953594s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m8.232182999s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m8.24403204s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 7.439s, node: edge-4}]}
+  - {at: 1m8.405971799s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m8.57051623s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m8.69769365s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m8.801483689s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m8.857957884s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 3.411s, node: core-1, always: true}, {after: 8.1s}]}
+  - {at: 1m9.091335847s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m9.35523618s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 1m9.556871528s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 1m10.380028704s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m10.647113735s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m10.757390161s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 1m10.771959449s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m10.784901343s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 2.753s, node: core-3}, {after: 11.112s, node: edge-5}]}
+  - {at: 1m10.83277434s, client: typist1, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 7.435s}, {after: 7.771s, node: edge-5}]}
+  - {at: 1m11.019592763s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 1m11.075730667s, client: typist1, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 7.279s}]}
+  - {at: 1m11.079475731s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.252s, node: core-3}]}
+  - {at: 1m11.102777582s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m11.180797563s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 8.89s}, {after: 16.85s, node: edge-1}]}
+  - {at: 1m11.59430508s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m11.605159878s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m11.745864176s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m11.780752934s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m11.80352312s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m11.940782332s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m12.149740078s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m12.197121134s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 3.822s, always: true}, {after: 12.636s}]}
+  - {at: 1m12.198939353s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 1m12.244142149s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m12.252955707s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m12.365703646s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m12.375061929s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.876s, node: core-1, always: true}]}
+  - {at: 1m12.430564893s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 1m12.56963213s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m12.588329389s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m12.635870345s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m12.788627114s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m12.915457753s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 1.763s, node: edge-3, always: true}]}
+  - {at: 1m12.922589728s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 1m12.933798439s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m12.950425366s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m13.012251902s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m13.069911971s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 4.891s, node: edge-2}]}
+  - {at: 1m13.148962373s, client: typist1, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 5.633s, node: edge-3}, {after: 7.048s}]}
+  - {at: 1m13.20401322s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m13.450277861s, client: typist1, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 2.794s, node: edge-4, always: true}]}
+  - {at: 1m13.547442002s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m13.586785404s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m13.663400423s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m13.669772912s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m13.85312657s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m14.079474019s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 387ms, always: true}, {after: 5.539s, node: edge-3}]}
+  - {at: 1m14.489872713s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.652s}]}
+  - {at: 1m14.770112421s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m14.783202857s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m14.8571272s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 1m15.066142212s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m15.152612743s, client: typist1, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 6.724s, node: edge-4, always: true}]}
+  - {at: 1m15.330274709s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m15.436337958s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.532s, always: true}]}
+  - {at: 1m15.958936123s, client: typist1, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 458ms}, {after: 1.523s}]}
+  - {at: 1m16.04603168s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m16.198448371s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m16.208505709s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m16.233177305s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m16.244738133s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m16.255791735s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m16.284615375s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m16.890386423s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.989s}, {after: 6.597s}]}
+  - {at: 1m17.081124147s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m17.106371947s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m17.108017699s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m17.149398038s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m17.346914181s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m17.447232955s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m17.59791783s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m17.679625529s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.296s}]}
+  - {at: 1m17.696115609s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m17.770087136s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m17.786541126s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.762s, node: edge-3}, {after: 7.196s}]}
+  - {at: 1m17.860370451s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m17.867003173s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m18.074944167s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.149s}]}
+  - {at: 1m18.233020651s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m18.408472793s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m18.434294693s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m18.510774823s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m18.608874081s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m18.706501916s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m18.858568899s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m18.894632019s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m18.932315881s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m18.953276663s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m19.002225407s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m19.083149962s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 1.453s}]}
+  - {at: 1m19.355226909s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m19.442641038s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m19.450902765s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m19.633034174s, client: typist1, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 7.615s, always: true}, {after: 9.005s}]}
+  - {at: 1m19.679503002s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m19.741004329s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.086s}, {after: 5.334s}]}
+  - {at: 1m19.810778027s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m19.873507557s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m20.138396231s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m20.303708684s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m20.317729894s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m20.341813858s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m20.420852483s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m20.68749383s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m20.691282278s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.818s, always: true}, {after: 11.821s}]}
+  - {at: 1m20.747488418s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m20.775506161s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m20.799032886s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m20.847621674s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m20.96657855s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m21.300581159s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m21.332259335s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m21.333838877s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m21.343154017s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m21.571033728s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m21.683512464s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m21.780778903s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m21.8058893s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.488s, node: edge-3}, {after: 10.191s, always: true}]}
+  - {at: 1m21.820032829s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m21.966466962s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m22.086666098s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m22.158415326s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.479s}]}
+  - {at: 1m22.206396634s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m22.297887321s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m22.425815215s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.237s}]}
+  - {at: 1m22.550152482s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.446s, node: core-2}]}
+  - {at: 1m22.767115942s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m22.812804498s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m22.846201776s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m23.09992205s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m23.411683169s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m23.459144s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m23.47637794s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m23.584493053s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m23.72050122s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m23.750436534s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m23.825658054s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.614s, node: edge-3, always: true}]}
+  - {at: 1m23.871391233s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m23.976758353s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m24.207701871s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m24.272075251s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m24.317255966s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m24.458803149s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m24.582481948s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m24.616060322s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m24.642417465s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m24.653341049s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m25.022193771s, client: typist1, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 8.331s}]}
+  - {at: 1m25.03626494s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m25.287351374s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m25.394584743s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m25.56259951s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m25.596646699s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.454s}]}
+  - {at: 1m25.603441897s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 2.592s, node: edge-4}, {after: 10.571s, node: edge-3}]}
+  - {at: 1m25.702983548s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.092s, node: edge-5}]}
+  - {at: 1m25.943749759s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m26.409599042s, client: typist1, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 302ms, always: true}, {after: 8.628s}]}
+  - {at: 1m27.127594319s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m27.202981221s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m27.210702729s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m27.254873224s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m27.346736389s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m27.484870282s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m27.490381152s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m27.635092617s, client: typist1, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 1.214s, node: edge-2}, {after: 9.797s}]}
+  - {at: 1m27.774596152s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m27.846024318s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m27.909883645s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m28.083628497s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m28.089889159s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m28.147787487s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m28.216316907s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m28.282923732s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m28.389970406s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m28.531707993s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m28.549141057s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 9.052s, node: core-1}, {after: 13.772s, node: edge-3, always: true}]}
+  - {at: 1m28.556157078s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m28.61068718s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m28.693892835s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.77s}, {after: 2.735s}]}
+  - {at: 1m28.750961212s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m28.753311571s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m28.947898017s, client: typist1, node: core-3, text: s0, space: default, keyed: true, retries: [{after: 4.035s, node: edge-5}, {after: 12.472s}]}
+  - {at: 1m29.012380768s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.513s, always: true}]}
+  - {at: 1m29.128884786s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m29.178144045s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m29.178566327s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m29.21095514s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m29.292831179s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m29.383493247s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.731s, node: edge-5}, {after: 9.263s}]}
+  - {at: 1m29.418013851s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m29.424540268s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m29.52690923s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m29.545856111s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 1m29.552960912s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m29.647851685s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m29.869724651s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.203s, node: edge-4}, {after: 9.979s}]}
+  - {at: 1m29.890202269s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.669s}]}
+  - {at: 1m29.890834972s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.332s, node: edge-4}, {after: 11.389s}]}
+  - {at: 1m30.051999148s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m30.059899977s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.704s}]}
+  - {at: 1m30.125658593s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 1m30.15143513s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.871s}, {after: 12.79s, node: edge-1, always: true}]}
+  - {at: 1m30.343425647s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 1m30.474739606s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 1m30.646658192s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m30.894046071s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m31.147235751s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 1m31.317491529s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 1m31.317903899s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m31.342779645s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m31.360603905s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 1m31.546661486s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m31.573182076s, client: typist1, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 3.595s}, {after: 6.2s, always: true}]}
+  - {at: 1m31.59118135s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m31.668293912s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m32.105471432s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 1m32.28908262s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m32.327589645s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m32.583245657s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m32.690869894s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m33.128225583s, client: typist0, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 6.253s, node: core-1}]}
+  - {at: 1m33.28626092s, client: typist0, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 1.263s}]}
+  - {at: 1m33.40236411s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m33.961642921s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m34.061562983s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m34.17357172s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m34.20120111s, client: typist1, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 6.422s}]}
+  - {at: 1m34.279909675s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m34.339462532s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m34.37153956s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m34.768259936s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m34.874835814s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m34.986228668s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m35.074001534s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m35.093845961s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m35.138078314s, client: typist1, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 8.058s}]}
+  - {at: 1m35.38838782s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m35.463635312s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m35.48185603s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.631s, node: edge-1}, {after: 9.712s, always: true}]}
+  - {at: 1m35.613028247s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m35.712753798s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m35.748455398s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m35.960131682s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m36.328676141s, client: typist1, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 3.158s, always: true}, {after: 8.731s}]}
+  - {at: 1m36.434671588s, client: typist0, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 6.243s, always: true}]}
+  - {at: 1m36.4459673s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m36.530576655s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m36.55121477s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m36.624206585s, client: typist0, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 3.777s}]}
+  - {at: 1m36.888524233s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m37.021137163s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m37.258498679s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m37.416173207s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m37.465124771s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m37.727398408s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m37.76420627s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m37.781083736s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m37.832757765s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m37.932558394s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m37.941642158s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m38.04259965s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m38.082951002s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m38.125844249s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m38.148414886s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m38.489846683s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m38.575262978s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m38.591533901s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m38.876453302s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 136ms}]}
+  - {at: 1m38.902507751s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m38.968886229s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m39.192870716s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m39.223792058s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m39.833668158s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m39.844913358s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m39.866374395s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m39.950030332s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m39.974423586s, client: typist1, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 5.847s}]}
+  - {at: 1m40.021296259s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m40.062721894s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 691ms}, {after: 2.289s, node: core-3}]}
+  - {at: 1m40.134253545s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m40.150811451s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.808s}]}
+  - {at: 1m40.239226455s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m40.413775014s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m40.541722881s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m40.610380649s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 1.909s}, {after: 3.948s, node: edge-1, always: true}]}
+  - {at: 1m40.713006626s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m40.756949385s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m40.842056785s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m40.847546042s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m40.918694104s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m41.014585435s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m41.127776466s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m41.21090709s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m41.352655198s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m41.407083473s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m41.537375139s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m41.700773066s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.804s}, {after: 10.132s}]}
+  - {at: 1m41.72640988s, client: typist1, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 5.964s}]}
+  - {at: 1m41.853033066s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m41.888513632s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 592ms, node: edge-3}]}
+  - {at: 1m41.901596116s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m41.91980133s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m41.979241031s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m42.13440285s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m42.178498217s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.243s, node: edge-4}]}
+  - {at: 1m42.187927222s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m42.194223497s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m42.385157206s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m42.567687836s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m42.573441572s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m42.702867369s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 6.306s}]}
+  - {at: 1m42.775976034s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m42.851516296s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.927s}, {after: 10.657s}]}
+  - {at: 1m42.887857918s, client: typist1, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 4.22s}, {after: 12.039s, always: true}]}
+  - {at: 1m42.924735505s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m43.013031944s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m43.065079178s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m43.098855133s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m43.191530804s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m43.273092775s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m43.282309332s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m43.329880428s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m43.360677259s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m43.412964265s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m43.477984184s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m43.573472009s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m43.750968573s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m43.770482961s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m43.827327555s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m44.179005454s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m44.306281622s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.55s}, {after: 9.555s, node: edge-2, always: true}]}
+  - {at: 1m44.504732743s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m44.595925946s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m44.740043741s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m44.758332546s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m44.844042461s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m44.848445356s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.917s, node: edge-5}]}
+  - {at: 1m44.903720703s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m45.145338957s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m45.587133581s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m45.947553133s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m46.041122123s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m46.130054279s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 987ms}, {after: 1.859s, always: true}]}
+  - {at: 1m46.158425313s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m46.186216178s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m46.369543279s, client: typist1, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 8.264s, always: true}]}
+  - {at: 1m46.627097718s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m46.636685608s, client: typist1, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 4.473s}]}
+  - {at: 1m46.741467333s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m46.805182358s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m46.834090255s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m46.838254176s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m46.918981041s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m46.922666134s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m46.989098316s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m47.004286922s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m47.014245966s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m47.035257083s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m47.219687213s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m47.228414652s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m47.419859579s, client: typist0, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 3.996s, node: edge-4}, {after: 11.175s}]}
+  - {at: 1m47.552753962s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m47.602388328s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m47.728968608s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m48.285911056s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+faults:
+  - {at: 2.167883117s, for: 46.354873686s, clone: {nodes: [edge-2], ago: 10.719546746s, silent: true}}
+  - {at: 5.274177205s, for: 2.678905453s, stop: {nodes: [edge-4]}}
+  - {at: 18.894127116s, for: 35.131319869s, upgrade: {nodes: [edge-4]}}
+  - {at: 24.813669985s, for: 2.814065534s, stop: {nodes: [edge-4]}}
+  - {at: 33.582783357s, for: 1.582212308s, crash: {nodes: [edge-4]}}
+  - {at: 45.359303659s, for: 9.334790713s, crash: {nodes: [core-1, core-2, core-3]}}
+  - {at: 1m5.5613892s, for: 2.883219096s, stop: {nodes: [edge-4]}}
+  - {at: 1m11.342935521s, for: 1.449430924s, crash: {nodes: [edge-4]}}
+  - {at: 1m16.289509702s, for: 5.644747746s, pause: {nodes: [core-3], suspend: true}}
+  - {at: 1m17.131999861s, for: 24.190518059s, crash: {nodes: [core-1, core-2, core-3]}}
+  - {at: 1m20.589717622s, for: 38.995922572s, partition: {nodes: [edge-1, edge-2, edge-3, edge-4, edge-5], from: [core-1, core-2, core-3]}}
+  - {at: 1m24.746573412s, for: 1.286579587s, stop: {nodes: [edge-4]}}
+  - {at: 1m29.910202977s, for: 2.432146814s, stop: {nodes: [edge-4]}}
+  - {at: 1m37.965098784s, for: 1.517373665s, stop: {nodes: [edge-4]}}
+expect: {converge: true}

@@ -1,0 +1,715 @@
+# Written by the simulator.
+drawn: true
+name: ""
+shows: ""
+length: 2m39.530421198s
+settle: 4m
+required: 0
+messages: true
+spread_leaders: true
+whole_spaces: true
+tool_calls: 7
+timing: {}
+nodes:
+  - {core: core-1, drift: -16.25ppm}
+  - {core: core-2, drift: -42ppm, join: 8.993922765s}
+  - {core: core-3, drift: 23.75ppm, join: 8.993922765s}
+  - {edge: edge-1, spaces: ["*"], drift: -37.25ppm, clock: -1288h7m0.085861892s, ntp: true}
+  - {edge: edge-2, spaces: ["*"], drift: 44.75ppm, clock: 976.313691ms, ntp: true, compress: true}
+  - {edge: edge-3, spaces: ["*"], drift: 13.5ppm}
+  - {edge: edge-4, spaces: ["*"], drift: 10.25ppm, ntp: true}
+  - {edge: edge-5, drift: -6.25ppm, ntp: true, compress: true}
+links:
+  default: {delay: 93.987009ms, jitter: 23.977135ms}
+  between:
+    - {nodes: [edge-2], direction: to, delay: 302.248232ms, jitter: 34.778701ms, loss: 8.209124600374892%, bandwidth: 161487B/s}
+time: {poll: 5.377422586s, servers: [{name: ntp-1, delay: 15.785113ms, jitter: 15.655269ms}, {name: ntp-2, delay: 18.49226ms, jitter: 13.182919ms}, {name: ntp-3, delay: 16.771248ms, jitter: 3.299465ms}]}
+workload: {clients: 3, sessions: 7, every: 4s, batch: 1, spaces: [default, store-42], roam: 26.894580943530205%, same: 33.884465235469463%, keyed: 95.59977830336719%, core: 28.700436141756547%, mix: {open: 0, append: 50, edit: 5, redact: 1, patch: 15, add: 6, insert: 4, remove: 2, read: 12, changes: 1}, ttl: 11.623705976s, at_cores: true}
+calls:
+  - {at: 9.058492ms, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.807s}, {after: 16.755s, always: true}]}
+  - {at: 69.654269ms, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 109.106444ms, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 401.439828ms, client: typist1, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 2.69s}]}
+  - {at: 428.884503ms, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 436.411365ms, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 481.03469ms, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 690.15271ms, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1.560871336s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1.640074384s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 1.756129218s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1.979492046s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 2.22146896s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 2.399404515s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.224s, always: true}]}
+  - {at: 2.430046501s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 2.690331194s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 2.79238703s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.231s}]}
+  - {at: 3.006954097s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 3.080645699s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 3.466940183s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 3.614772792s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 3.831319714s, client: typist0, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 8.503s}, {after: 14.921s, node: core-2, always: true}]}
+  - {at: 3.897079443s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.858s, node: edge-4, always: true}]}
+  - {at: 3.905500077s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 3.905771206s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 3.921547444s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 3.929767765s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 3.951969718s, client: typist1, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 706ms, node: edge-1, always: true}]}
+  - {at: 4.009349427s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 4.165558709s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 4.3937859s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 4.606432215s, client: typist1, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 2.2s}, {after: 2.515s, always: true}]}
+  - {at: 4.801962579s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 4.819116502s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 4.961768918s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.044241688s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.374990125s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.410651366s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.543282653s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.665326156s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 5.756164582s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.933114854s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.965975677s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 6.015771249s, client: typist0, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 2.613s}]}
+  - {at: 6.110904716s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 6.138342215s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 6.151090678s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 6.336540338s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 6.605690856s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 6.609592259s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 6.748093837s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 6.861582275s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 6.894984474s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 6.93742936s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 6.962778723s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 7.056044834s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 7.087051587s, client: typist1, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 9.085s, node: core-3}, {after: 12.607s, node: core-1}]}
+  - {at: 7.194702313s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.762s, always: true}]}
+  - {at: 7.361026819s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 7.597385667s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 8.318358924s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 8.731543043s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 8.763338846s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.281s}]}
+  - {at: 8.794962335s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 9.037994188s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 9.153414224s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 9.481496473s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 9.557209423s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 9.600329972s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 9.665009454s, client: typist0, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 8.067s}]}
+  - {at: 9.937132974s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 10.162403436s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 10.632007803s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 10.64294323s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 10.842691312s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 11.017700733s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 11.056489074s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 11.092127667s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.372s, node: edge-5}]}
+  - {at: 11.374596917s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 11.640356316s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 11.654620252s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 11.676454887s, client: typist0, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 6.753s, node: edge-1}]}
+  - {at: 11.925513624s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 12.113091853s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 12.134891032s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 12.143442581s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 9.022s}, {after: 13.883s}]}
+  - {at: 12.366950531s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 12.562115482s, client: typist1, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 4.601s}]}
+  - {at: 12.742033944s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 12.755810689s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 12.99874419s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 13.076946757s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 13.123217283s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 13.280461219s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 13.568649133s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 13.732345744s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 13.979690132s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 14.064626004s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 14.188148427s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 14.216834315s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 14.563571222s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 14.640388581s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 14.667241996s, client: typist1, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 4.621s, always: true}]}
+  - {at: 14.968499849s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 14.970476946s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 15.225622532s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 15.476336766s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.912s, node: edge-4}]}
+  - {at: 15.573355844s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 15.587091276s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 15.856570001s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 15.901648715s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 16.185952126s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 16.231793678s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.213s, node: core-2}]}
+  - {at: 16.279084332s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.048s, always: true}]}
+  - {at: 16.332065402s, client: typist1, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 5.838s, always: true}, {after: 14.889s}]}
+  - {at: 16.511385102s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 16.549559429s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 16.615094085s, client: typist0, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 5.807s, always: true}, {after: 7.855s, node: edge-4}]}
+  - {at: 16.822476328s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 17.033037493s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 17.299083577s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 17.58435498s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 17.810188094s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 236ms, node: core-1}]}
+  - {at: 17.913147066s, client: typist0, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 6.21s}]}
+  - {at: 17.988376307s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 18.007628651s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 18.02523211s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 18.067548147s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 18.10074692s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.898s}, {after: 16.871s}]}
+  - {at: 18.225649232s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 18.382318316s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 18.505203423s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 18.604846746s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 18.684039542s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 18.75829647s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 18.85021884s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 18.854823027s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 18.945241885s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 18.993908122s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 19.272927588s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 19.371200655s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.143s}]}
+  - {at: 19.410817821s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 19.614971588s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 20.092641818s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 20.096747668s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 20.317843733s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 20.53895466s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 20.557253211s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 20.574841489s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 20.807977298s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 20.839364086s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 20.870614734s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 21.009564974s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 21.077596778s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 21.253761413s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 21.413702434s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 21.476043975s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 21.512347021s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 21.772601518s, client: typist0, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 2.779s, always: true}]}
+  - {at: 22.083517828s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 22.333137422s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 22.341122687s, client: typist1, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 8.428s}, {after: 12.267s}]}
+  - {at: 22.527005199s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 22.547320603s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 22.866231308s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 22.969034095s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 23.070760127s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 23.370652723s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.024s}, {after: 11.066s}]}
+  - {at: 23.688247532s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 23.741359859s, client: typist0, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 1.76s}, {after: 2.39s, node: edge-1}]}
+  - {at: 23.920826735s, client: typist1, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 749ms}, {after: 9.209s}]}
+  - {at: 24.126791023s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 24.227850846s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 24.447735187s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 25.090332097s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 25.14134229s, client: typist1, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 1.027s, always: true}]}
+  - {at: 25.418399324s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 25.709034969s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 26.169362293s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 26.735133207s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 26.876408013s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 27.109891343s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 27.134134324s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 27.149335674s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 27.233693706s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 27.263885745s, client: typist0, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 3.667s}, {after: 9.501s, always: true}]}
+  - {at: 27.448775926s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 27.62700114s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 27.646700577s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.79s}]}
+  - {at: 27.746581019s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 27.997444679s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 28.127362273s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 28.263420037s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 28.390158114s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 906ms, always: true}, {after: 8.945s}]}
+  - {at: 28.489666454s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 28.847196112s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 28.849377514s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 29.723399128s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 30.141462425s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 30.160323371s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 30.16250149s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 30.247784561s, client: typist0, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 6.834s}, {after: 9.989s}]}
+  - {at: 30.249708366s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.522s}]}
+  - {at: 30.471629937s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 30.565547416s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.452s}]}
+  - {at: 30.586775189s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 30.739192057s, client: typist1, node: core-3, text: s0, space: default, keyed: true, retries: [{after: 4.51s}]}
+  - {at: 30.827417652s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 31.033708137s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 31.547789935s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 31.58563025s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 31.693733317s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 31.929578382s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 31.987208509s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 32.149237418s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 32.169482314s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 32.283806303s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 736ms, node: core-3}, {after: 2.406s}]}
+  - {at: 32.632327382s, client: typist0, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 2.197s}]}
+  - {at: 32.811227032s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 32.97616734s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 33.072236311s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 33.206600678s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 33.332531964s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 33.407820637s, client: typist1, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 7.796s}, {after: 13.547s, node: core-2}]}
+  - {at: 33.971891839s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 33.985495419s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 34.028645469s, client: typist0, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 8.574s}]}
+  - {at: 34.154996275s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.829s, node: edge-2}, {after: 11.099s}]}
+  - {at: 34.3739761s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 34.377507065s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.926s}, {after: 8.16s, node: edge-3}]}
+  - {at: 34.403191564s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 34.58513363s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 34.586245637s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 34.618495924s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 34.642750467s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.403s, node: core-3}]}
+  - {at: 34.904212874s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 34.946626794s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 35.034550699s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 35.538079817s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 35.581740644s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 35.76244225s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 35.839211736s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 35.846819184s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 35.904065868s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 35.907754891s, client: typist1, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 3.805s}, {after: 5.352s}]}
+  - {at: 35.990014145s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 36.052323855s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 36.180064905s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 36.287937447s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 36.36980529s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 36.474589058s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 36.569171757s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 36.594394172s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 37.153690736s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.749s, always: true}, {after: 7.814s}]}
+  - {at: 37.247326522s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 37.271770574s, client: typist1, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 5.643s}]}
+  - {at: 37.412191642s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 598ms}]}
+  - {at: 38.548654979s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 38.596241425s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 38.770905314s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 38.888446314s, client: typist1, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 628ms}]}
+  - {at: 39.374196966s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 39.499364951s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 39.546501942s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 39.928167483s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 40.075885143s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 40.121667756s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 40.266893144s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 40.336539522s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 40.622898282s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 40.825682132s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 40.933896237s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 41.040861531s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 41.5859468s, client: typist1, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 472ms}]}
+  - {at: 42.106224136s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 42.151704311s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.135s}]}
+  - {at: 42.192278127s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 42.216765414s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.568s, node: edge-2}, {after: 10.408s}]}
+  - {at: 42.31086971s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 42.569128203s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 42.876876524s, client: typist1, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 4.321s}, {after: 5.826s, node: edge-3}]}
+  - {at: 43.15465442s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 43.19059273s, client: typist0, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 308ms, node: edge-2}]}
+  - {at: 43.378846944s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 43.388745728s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 43.806551814s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 43.956341672s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 43.963337563s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 44.036818555s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 44.074482959s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 44.111851602s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 44.427806564s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 44.657567674s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 44.715554108s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 44.71665408s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 44.7835876s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 44.984884081s, client: typist1, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 6.934s, node: core-1}]}
+  - {at: 44.994757395s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 45.003874146s, client: typist1, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 3.73s, node: edge-1}]}
+  - {at: 45.024640551s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.515s}, {after: 9.804s}]}
+  - {at: 45.039199804s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 45.13112962s, client: typist0, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 814ms}, {after: 5.581s}]}
+  - {at: 45.146547847s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 45.147465955s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 45.25721757s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 45.29410459s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 45.872315823s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 46.083312816s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.074s}]}
+  - {at: 46.124378215s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 46.226409954s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 46.408375436s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 46.417585685s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 46.523592945s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 46.652386048s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 46.967223184s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 47.114165055s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 47.237041842s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.211s, node: edge-1}, {after: 2.917s, always: true}]}
+  - {at: 47.240023472s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 47.275846994s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 47.39713395s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 47.630716238s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 47.820204686s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.151s}]}
+  - {at: 48.001584878s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 48.04995222s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.258s, always: true}, {after: 5.126s}]}
+  - {at: 48.261532397s, client: typist0, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 1.633s}, {after: 8.789s, always: true}]}
+  - {at: 48.438571947s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 48.706227811s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.198s, node: edge-2, always: true}]}
+  - {at: 48.764485305s, client: typist0, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 5.571s, always: true}]}
+  - {at: 48.794352364s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 49.002190858s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 49.160215999s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 49.322079831s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 49.345504095s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 49.360771955s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 49.508326647s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.039s, node: core-2}, {after: 11.906s, node: edge-2, always: true}]}
+  - {at: 49.649150902s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 49.753540351s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 49.820673612s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 49.940985945s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 50.037007369s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 50.049692524s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 50.218003443s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 50.667054444s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 51.0381924s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 51.164479629s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 51.244037783s, client: typist0, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 5.44s, always: true}, {after: 9.128s}]}
+  - {at: 51.900835938s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.376s, node: edge-4}]}
+  - {at: 52.022398135s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.708s}, {after: 16.282s, node: edge-5}]}
+  - {at: 52.384405778s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 52.659207292s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 52.701276366s, client: typist0, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 6.831s}]}
+  - {at: 52.774308257s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 53.227217505s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 53.427622305s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 53.519398502s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 53.519535726s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 53.707201465s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 53.955918251s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 54.034297576s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 54.225490306s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 54.500621732s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 54.566156925s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 54.654923285s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 54.667050763s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.381s}, {after: 7.39s, node: edge-4}]}
+  - {at: 54.981978161s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 55.168172135s, client: typist0, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 1.735s}]}
+  - {at: 55.292397206s, client: typist1, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 2.763s, always: true}]}
+  - {at: 55.428177121s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 55.53114498s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 55.561851816s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.673s}, {after: 10.212s, always: true}]}
+  - {at: 55.939876246s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 56.02042472s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.583s, always: true}]}
+  - {at: 56.273655919s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 56.321986495s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 56.334314216s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 56.585378059s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.766s, always: true}]}
+  - {at: 56.709717256s, client: typist0, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 6.225s, node: core-3}]}
+  - {at: 56.802989698s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.689s}, {after: 3.303s}]}
+  - {at: 57.184759533s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 57.477591343s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 57.542801548s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 57.592987508s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.567s, always: true}, {after: 3.559s}]}
+  - {at: 57.952825691s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 57.975861482s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 58.080948258s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 58.245822737s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 58.462163505s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 58.483320327s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 58.759148683s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 58.863948789s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 58.957886919s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 58.991566079s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 59.10684308s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 59.245720023s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 59.748745626s, client: typist1, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 6.768s}]}
+  - {at: 59.769986801s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 59.918463337s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 59.988929664s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 1m0.308621109s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.799s}]}
+  - {at: 1m0.36741027s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 259ms}]}
+  - {at: 1m0.421336097s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m0.858636051s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.287s, always: true}, {after: 11.039s, node: edge-1}]}
+  - {at: 1m1.047649683s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 681ms}, {after: 8.082s}]}
+  - {at: 1m1.261243674s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m1.277635905s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m1.387691633s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 1m1.440684012s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m1.640857218s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m1.700480476s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m1.895477626s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m2.251059837s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m2.555178674s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m3.211374653s, client: typist1, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 8.412s, always: true}]}
+  - {at: 1m3.37579275s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m3.621357161s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.783s, node: core-3}, {after: 9.276s, always: true}]}
+  - {at: 1m3.873900964s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 762ms, always: true}, {after: 9.614s, always: true}]}
+  - {at: 1m4.409933857s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.585s, node: edge-2}, {after: 4.061s, node: core-3}]}
+  - {at: 1m4.440267124s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 1m4.450298608s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m4.605385442s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m4.704375954s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m4.774728722s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m4.791925111s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 1m4.913042318s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m5.032737242s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m5.054568225s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m5.201261053s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m5.298825989s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m5.384510427s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m5.405740694s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m5.481070921s, client: typist1, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 3.532s}, {after: 4.148s, node: edge-3}]}
+  - {at: 1m5.779018126s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m6.115818742s, client: typist1, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 5.804s}, {after: 12.632s, node: core-1}]}
+  - {at: 1m6.288177837s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.703s}]}
+  - {at: 1m6.367348898s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m6.399497312s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.476s}, {after: 10.795s, node: core-2}]}
+  - {at: 1m6.557203027s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m7.034844974s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 1m7.051537798s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m7.187065655s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 1m7.687326379s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m7.778015387s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m7.877978053s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m8.083970406s, client: typist0, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 7.654s}]}
+  - {at: 1m8.084383625s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m8.246388016s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m8.562968766s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m8.602176489s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m8.894344273s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m8.905501141s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.824s}]}
+  - {at: 1m9.007682864s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m9.047316291s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m9.181984912s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m9.24241121s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m9.577224591s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m9.619474134s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m9.743394412s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m9.746546474s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m9.888644461s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m9.948547043s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m9.960967366s, client: typist0, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 1.566s}]}
+  - {at: 1m10.102635201s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m10.571402138s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m10.690256143s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m10.790386214s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m10.932320021s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m11.473247733s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.675s}, {after: 11.098s, node: edge-2}]}
+  - {at: 1m11.915530162s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m11.927933686s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m12.012559167s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m12.069565031s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m12.135197588s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m12.201437455s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m12.465070677s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m12.504906748s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m12.593603588s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m12.619245276s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m12.646472664s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.894s}, {after: 8.514s, always: true}]}
+  - {at: 1m12.657719573s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m12.70507879s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m12.826476552s, client: typist1, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 1.296s, always: true}]}
+  - {at: 1m12.8710357s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.334s}]}
+  - {at: 1m12.962991357s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m13.0675372s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m13.104704119s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m13.218711041s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.305s, node: edge-2}]}
+  - {at: 1m13.359175498s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m13.363588856s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m13.389419513s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m13.955251409s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m14.15630773s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 150ms, always: true}]}
+  - {at: 1m14.174830039s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m14.221522901s, client: typist1, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 6.769s, always: true}]}
+  - {at: 1m14.221617005s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m14.225061157s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m14.58500535s, client: typist0, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 6.518s}, {after: 13.393s}]}
+  - {at: 1m14.820156103s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m14.894665542s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m15.38021251s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m15.677157222s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m15.85892209s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.025s}]}
+  - {at: 1m15.946848347s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m16.023481051s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m16.085538436s, client: typist1, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 4.13s, node: edge-3}, {after: 10.977s, always: true}]}
+  - {at: 1m16.193596963s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m16.478012722s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m16.651024334s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m16.827589726s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m16.864397945s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m16.920530661s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m17.108579525s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m17.343105194s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m17.48982594s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m17.548260351s, client: typist1, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 6.503s}]}
+  - {at: 1m17.693878838s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m17.863876232s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m17.876988849s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m17.914339213s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m17.924878103s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m17.977687943s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m18.13320093s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m18.260544795s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.44s}, {after: 3.887s}]}
+  - {at: 1m18.567009818s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m18.599071163s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m18.613355923s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m18.625849965s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m18.728494189s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m18.77292157s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.721s}, {after: 12.244s, node: edge-3}]}
+  - {at: 1m18.865172883s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.025s}]}
+  - {at: 1m18.978059588s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m19.09671836s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m19.395522238s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m19.525181374s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m19.618205476s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m19.713977603s, client: typist1, node: core-3, text: s0, space: default, keyed: true, retries: [{after: 7.891s, node: core-3}]}
+  - {at: 1m19.746495644s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m19.750488398s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m20.23805413s, client: typist0, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 7.584s, node: edge-4, always: true}, {after: 11.53s, node: core-2, always: true}]}
+  - {at: 1m20.264640982s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m20.317246547s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m20.431629236s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m20.47264194s, client: typist1, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 7.384s}]}
+  - {at: 1m20.505539852s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m20.924589863s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m20.939454999s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m21.78220347s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m22.303705589s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m22.462150067s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m22.895953283s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m23.20750383s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m23.456891308s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.254s}]}
+  - {at: 1m23.530895068s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m23.727906915s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m23.866996395s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.005s}]}
+  - {at: 1m24.032270772s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.005s}, {after: 15.301s, always: true}]}
+  - {at: 1m24.032665652s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m24.063368274s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m24.29997271s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m24.456150745s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.829s}]}
+  - {at: 1m24.467620129s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m24.469257775s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.1s, node: edge-3}, {after: 12.847s}]}
+  - {at: 1m24.819964129s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m24.949621573s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.111s}, {after: 7.108s, node: core-3}]}
+  - {at: 1m25.133970849s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m25.570377026s, client: typist0, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 3.843s, always: true}]}
+  - {at: 1m25.659035363s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m25.746540445s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.356s, always: true}]}
+  - {at: 1m25.818674832s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m26.064217885s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 1m26.218346701s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m26.319177696s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m26.561097278s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m26.613703027s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m26.656947254s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m26.714408987s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 1m27.257735117s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m27.403353284s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m27.465966468s, client: typist0, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 981ms}]}
+  - {at: 1m27.614085223s, client: typist1, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 605ms}]}
+  - {at: 1m27.826539309s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m27.966185509s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m28.20529228s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m28.233760245s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m28.245945425s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m28.25201056s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m28.41118301s, client: typist0, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 4.038s, always: true}]}
+  - {at: 1m28.691637693s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m28.729804039s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m28.841900933s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m28.882572892s, client: typist1, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 4.744s}, {after: 9.801s}]}
+  - {at: 1m29.049863573s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m29.083300305s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m29.114372936s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m29.376588114s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m29.496048644s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m29.722919678s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m29.75932384s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m29.871684012s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m30.062765757s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m30.191937164s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m30.278080905s, client: typist1, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 3.099s}, {after: 10.308s}]}
+  - {at: 1m30.553937593s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m30.722490152s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m30.845510442s, client: typist1, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 7.808s}, {after: 11.142s}]}
+  - {at: 1m30.918022947s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m31.022378828s, client: typist0, node: core-3, text: s0, space: default, keyed: true, retries: [{after: 8.618s}]}
+  - {at: 1m31.105448136s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m31.179870077s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m31.638741935s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.105s}, {after: 2.987s}]}
+  - {at: 1m31.991463957s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m32.05805503s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m32.196940018s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m32.244920519s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m32.311709418s, client: typist0, node: core-3, text: s0, space: default, keyed: true, retries: [{after: 615ms, always: true}]}
+  - {at: 1m32.357226359s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m32.482520712s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m32.74836535s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m32.781647504s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m32.794480483s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m32.90748906s, client: typist0, node: core-3, text: s0, space: default, keyed: true, retries: [{after: 1.314s}]}
+  - {at: 1m32.922548699s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m33.237383526s, client: typist1, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 2.594s}, {after: 4.573s, always: true}]}
+  - {at: 1m33.385617483s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.962s}, {after: 11.322s, node: edge-2}]}
+  - {at: 1m33.427821132s, client: typist1, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 5.814s, node: core-3}, {after: 11.661s}]}
+  - {at: 1m33.507446072s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m33.656918724s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m33.662371129s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.305s}, {after: 10.882s, node: edge-2, always: true}]}
+  - {at: 1m33.867267263s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m33.873050097s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m33.925366342s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m33.994297678s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m34.46653262s, client: typist0, node: core-3, text: s0, space: default, keyed: true, retries: [{after: 8.874s}, {after: 15.396s}]}
+  - {at: 1m34.865393991s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m34.999195863s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m35.136557298s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m35.162178517s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m35.395946224s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m35.561046114s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m35.603938853s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.948s, node: edge-4, always: true}, {after: 8.995s, node: core-3}]}
+  - {at: 1m35.728623361s, client: typist1, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 8.499s, node: edge-3, always: true}, {after: 12.842s, always: true}]}
+  - {at: 1m35.735540511s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m35.742834572s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.655s}, {after: 11.916s}]}
+  - {at: 1m35.760256881s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.351s}]}
+  - {at: 1m36.013521135s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.831s, node: core-3}]}
+  - {at: 1m36.175610484s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m36.300159007s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m36.34876567s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m36.718192443s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m36.790431149s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m36.949034902s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m37.041364863s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.01s}, {after: 7.97s, always: true}]}
+  - {at: 1m37.432407814s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m37.480150117s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m37.58610616s, client: typist1, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 1.813s, always: true}, {after: 5.57s}]}
+  - {at: 1m37.746245804s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m37.798500353s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m38.029483372s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m38.054690282s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m38.101318481s, client: typist0, node: core-3, text: s0, space: default, keyed: true, retries: [{after: 4.422s, node: edge-3}]}
+  - {at: 1m38.187418143s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 1m38.336418499s, client: typist1, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 8.75s, always: true}, {after: 12.097s, node: core-1}]}
+  - {at: 1m38.424784911s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 1m38.668953258s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.869s}]}
+  - {at: 1m38.687381694s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m38.720037611s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m38.775189656s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m39.162949525s, client: typist1, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 5.999s}]}
+  - {at: 1m39.200788611s, client: typist0, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 6.786s}]}
+faults:
+  - {at: 0s, for: 1m39.530421198s, slow_disk: {nodes: [edge-1, edge-2, edge-3, edge-4, edge-5], by: 548.223935ms}}
+  - {at: 13.382299117s, for: 27.82242962s, partition: {nodes: [core-1, core-2, core-3, edge-1, edge-2, edge-4, edge-5], from: [core-1]}}
+  - {at: 17.444473809s, trespass: {nodes: [edge-2]}}
+  - {at: 36.749181546s, for: 3.746372561s, partition: {nodes: [core-2, edge-1, edge-4, edge-5], from: [core-1], direction: to}}
+  - {at: 41.874472089s, for: 119.897751ms, crash: {nodes: [core-1, core-2, core-3]}}
+  - {at: 41.923162594s, for: 1.210704277s, partition: {nodes: [core-2, core-3, edge-2, edge-3, edge-4]}}
+  - {at: 49.200888983s, for: 6.787198496s, disk_reserve: {nodes: [edge-1]}}
+  - {at: 52.148424704s, for: 13.332774662s, crash: {nodes: [edge-1]}}
+  - {at: 58.132034552s, for: 12.913491888s, partition: {nodes: [core-1, edge-1, edge-3, edge-5]}}
+  - {at: 1m17.457454786s, for: 42.766948177s, partition: {nodes: [edge-2]}}
+  - {at: 1m19.945733007s, for: 1.556721894s, clog: {nodes: [core-1, core-2, edge-2, edge-3, edge-4], from: [core-3]}}
+  - {at: 1m24.507517789s, for: 5.905359638s, revoke: {nodes: [edge-2]}}
+  - {at: 1m26.431898102s, for: 43.948142444s, crash: {nodes: [core-2]}}
+  - {at: 1m26.501380306s, for: 4.222983813s, flap: {nodes: [core-2, core-3, edge-1, edge-3, edge-4, edge-5], direction: from, up: 5.712613613s, down: 256.467303ms}}
+  - {at: 1m26.617582126s, for: 39.060791647s, crash: {nodes: [core-3]}}
+  - {at: 1m31.182132776s, for: 7.531446272s, clog: {nodes: [core-2, core-3], direction: to}}
+  - {at: 1m31.361225047s, for: 5.051447511s, crash: {nodes: [core-1]}}
+expect: {converge: true}

@@ -1,0 +1,1141 @@
+# Written by the simulator.
+drawn: true
+name: ""
+shows: ""
+length: 1m22.261959006s
+settle: 4m
+required: 0
+messages: false
+whole_spaces: true
+erase_within: 23.774986465s
+timing: {}
+nodes:
+  - {core: core-1, drift: -34.5ppm}
+  - {core: core-2, drift: 40.25ppm}
+  - {core: core-3, drift: 9.5ppm}
+  - {edge: edge-1, spaces: ["*"], drift: -1ppm}
+  - {edge: edge-2, spaces: ["*"], drift: -9.25ppm, ntp: true}
+  - {edge: edge-3, spaces: ["*"], drift: -34.25ppm, compress: true}
+  - {edge: edge-4, spaces: ["*"], drift: -11.5ppm, ntp: true}
+  - {edge: edge-5, spaces: ["*"], drift: -14.5ppm}
+links:
+  default: {delay: 91.085809ms, jitter: 86.199798ms, loss: 8.52619188554426%, duplicate: 7.009846045717415%, corrupt: 1.1978706090424741%}
+time: {poll: 1.04631598s, servers: [{name: ntp-2, delay: 103.780597ms, jitter: 103.780597ms, loss: 16.189763078174557%, conduct: lying, by: 206.629627ms, from: 40.485897966s, for: 21.896418515s}, {name: ntp-1, delay: 48.467396ms, jitter: 48.467396ms, conduct: mute, from: 27.311650092s, for: 11.779406061s}, {name: ntp-3, delay: 93.161717ms, jitter: 93.161717ms}]}
+workload: {clients: 4, sessions: 4, every: 5.999537648s, batch: 4, roam: 26.866041064446294%, same: 45.62671490262208%, keyed: 8.110534322527174%, core: 43.646571231622516%, mix: {append: 50, edit: 5, redact: 1, patch: 15, insert: 0, remove: 2, move: 3, read: 12}, at_cores: true}
+calls:
+  - {at: 69.733346ms, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 77.084379ms, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 92.222503ms, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 116.793187ms, client: typist2, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 166.313403ms, client: typist2, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 352.411493ms, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.767s}]}
+  - {at: 448.842268ms, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 510.404855ms, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 695.244984ms, client: typist1, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 4.17s, node: core-3}, {after: 7.802s, node: edge-4}]}
+  - {at: 839.290673ms, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 841.690964ms, client: typist2, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 861.105021ms, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1.104007196s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1.146707175s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1.208519554s, client: typist0, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 3.861s, node: core-3, always: true}]}
+  - {at: 1.28139571s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1.351365891s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.892s, node: edge-4}]}
+  - {at: 1.380559887s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1.495147963s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1.50611318s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1.535938155s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.598s, node: core-3}, {after: 13.734s, node: edge-1, always: true}]}
+  - {at: 1.615684939s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1.649503053s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1.689256164s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1.73125324s, client: typist2, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 1.848583667s, client: typist2, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 2.181651857s, client: typist2, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 6.56s, always: true}, {after: 10.875s}]}
+  - {at: 2.237398376s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 2.34462595s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 2.389957701s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 2.465352669s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 2.518348731s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 2.612858835s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 2.680633737s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 2.720174256s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 2.804495653s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 2.812498346s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 2.817233897s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 2.880844242s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 2.899676835s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 2.912655461s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 480ms}]}
+  - {at: 2.924375564s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 2.993772969s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 3.170026116s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 3.201705881s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 3.259332363s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.646s, always: true}, {after: 2.474s, node: edge-5}]}
+  - {at: 3.513345063s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 3.551948039s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 3.634875096s, client: typist1, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 3.861s}]}
+  - {at: 3.747639173s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 3.801578793s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 3.845655617s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 3.878760167s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 3.89522038s, client: typist2, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 5.328s, node: core-2, always: true}, {after: 8.678s}]}
+  - {at: 4.061605882s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.586s}, {after: 5.773s, node: edge-3, always: true}]}
+  - {at: 4.141413407s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 4.152411891s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 4.155267682s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 4.161069778s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 4.163726155s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 4.447165548s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 4.521048536s, client: typist2, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 3.891s, always: true}]}
+  - {at: 4.568170521s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 4.598454892s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 4.626537273s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 4.652820127s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 4.806106018s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 4.90888131s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 4.974782049s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 5.034878011s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 5.109151423s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 5.12737239s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 5.129522583s, client: typist0, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 4.119s}, {after: 9.514s}]}
+  - {at: 5.132158569s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.138949244s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 5.148331931s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 5.195098987s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.442s}]}
+  - {at: 5.255908658s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.257246245s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.843s, always: true}, {after: 5.73s, always: true}]}
+  - {at: 5.296545206s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.577805909s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 5.603579901s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.681281201s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.401s}, {after: 15.334s}]}
+  - {at: 5.736844926s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 5.739435555s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.75706884s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 5.857826428s, client: typist2, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 7.326s, node: edge-4}, {after: 9.565s}]}
+  - {at: 5.903607478s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 5.936350962s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 6.078506938s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 6.189149085s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.284s, always: true}, {after: 6.961s}]}
+  - {at: 6.196033896s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 6.288133456s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 6.436895006s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.7s}, {after: 9.793s, always: true}]}
+  - {at: 6.492980979s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.161s}]}
+  - {at: 6.542617068s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 6.559665409s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 6.600026749s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 6.731184025s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 6.882775031s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 6.931877712s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.151s, node: edge-3, always: true}]}
+  - {at: 6.956423836s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 6.963983704s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 6.971917419s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 7.008970454s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 7.089600965s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 7.331208035s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 7.358864373s, client: typist2, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 5.188s, node: edge-3}]}
+  - {at: 7.422505352s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 7.471721961s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 7.491931479s, client: typist2, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 7.753295206s, client: typist2, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 7.790037517s, client: typist1, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 8.82s, node: edge-4}, {after: 11.004s}]}
+  - {at: 7.906220349s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 7.927106865s, client: typist0, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 6.095s}]}
+  - {at: 7.937224424s, client: typist0, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 468ms, node: edge-3}, {after: 7.814s, node: edge-1, always: true}]}
+  - {at: 7.944594791s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 7.955218232s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 7.978407778s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.656s, node: edge-3}]}
+  - {at: 8.102448461s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 8.112700286s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 8.261766757s, client: typist2, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 8.382396699s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 8.511799344s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 8.518168538s, client: typist2, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 8.639771843s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 8.7018134s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 8.744155547s, client: typist2, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 8.762491624s, client: typist0, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 3.042s}]}
+  - {at: 8.859068816s, client: typist2, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 8.928694042s, client: typist2, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 742ms, node: core-1}]}
+  - {at: 8.992311227s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 9.176734348s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 9.201464618s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 9.231159579s, client: typist2, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 9.315860182s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 9.370841087s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 9.397506518s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 9.561492954s, client: typist2, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 3.392s}]}
+  - {at: 9.564993179s, client: typist2, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 9.660616351s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 9.686910692s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 9.74533068s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 9.774668021s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 9.847085249s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.085s}, {after: 6.831s, always: true}]}
+  - {at: 9.918622384s, client: typist2, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 9.95186322s, client: typist2, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 9.975354437s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 10.050772373s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 10.261152736s, client: typist2, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 10.308611386s, client: typist2, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 10.332926106s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 10.382993719s, client: typist2, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 10.436410776s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 10.468425691s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 10.489601508s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 10.490877842s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 10.605814334s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 10.631105855s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.462s}]}
+  - {at: 10.659494143s, client: typist2, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 10.690544088s, client: typist2, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 10.692818108s, client: typist2, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.484s}]}
+  - {at: 10.801039645s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 10.945469944s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 10.949709616s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 10.952804145s, client: typist0, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 1.512s, node: edge-5}, {after: 2.712s}]}
+  - {at: 11.032562723s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 11.03782889s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 11.431715131s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 11.48567263s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 11.538474648s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 11.615550416s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.899s, node: edge-5}]}
+  - {at: 11.618876094s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 11.695814963s, client: typist2, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 11.767270742s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 11.829221606s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 11.829736371s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 11.924304972s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 11.956916934s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 12.019802773s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 12.102842285s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.14s}, {after: 9.169s, always: true}]}
+  - {at: 12.120482779s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 12.120971016s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 12.133409034s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 12.222661992s, client: typist2, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 12.23327133s, client: typist2, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 12.291748003s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 12.335980082s, client: typist2, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 12.393875876s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 12.465024086s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 12.468720926s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 12.567732563s, client: typist2, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 12.569372893s, client: typist2, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 12.733115496s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 12.79952535s, client: typist2, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 12.857516957s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.247s}, {after: 10.621s}]}
+  - {at: 12.863107283s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 12.876808501s, client: typist2, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 12.895652077s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 12.906632328s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 12.96417654s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 13.103409884s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 885ms}]}
+  - {at: 13.104952154s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 13.264118877s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.019s, node: edge-5}, {after: 6.462s, node: core-1, always: true}]}
+  - {at: 13.380205513s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 13.384935515s, client: typist2, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 2.746s, node: core-3, always: true}]}
+  - {at: 13.439122654s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 13.442228079s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 13.623751824s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 13.838384319s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 14.174182114s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 14.366919347s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.336s}]}
+  - {at: 14.535778907s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 14.543654602s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 14.579572181s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 14.7811512s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 14.781273893s, client: typist0, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 7.567s, node: core-1}]}
+  - {at: 14.903370836s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 14.957991544s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 15.046004015s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 15.46819692s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 15.547380518s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 15.633957392s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 15.76617377s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 15.797906782s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 15.88088578s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 15.885015974s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.523s, node: edge-2, always: true}]}
+  - {at: 15.925760709s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 16.041003718s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 16.043415753s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 16.160585351s, client: typist1, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 6.756s, node: edge-2}]}
+  - {at: 16.445741272s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 16.556920528s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 16.61242125s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 16.640975004s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 16.666827921s, client: typist1, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 1.074s}]}
+  - {at: 16.674932875s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.649s, always: true}, {after: 10.136s, node: edge-3}]}
+  - {at: 16.916491904s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 16.986883876s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 17.067513312s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 17.072151412s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 17.169055407s, client: typist0, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 4.791s, node: core-1, always: true}, {after: 7.676s}]}
+  - {at: 17.174941155s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 17.228871199s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 17.251690434s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 17.353899496s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 17.361668685s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 310ms}]}
+  - {at: 17.367024116s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.02s}]}
+  - {at: 17.398591327s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 17.523385117s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 17.531425036s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 17.578530116s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 17.752780309s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 17.777433344s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 17.817379808s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 17.826381627s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 17.835740339s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 17.842187788s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.756s, always: true}, {after: 5.003s}]}
+  - {at: 17.901975083s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 17.909874306s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 17.941914998s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 18.153073469s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.192s, always: true}]}
+  - {at: 18.354077533s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 18.41621024s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 18.438061673s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.947s, node: core-3}, {after: 9.061s}]}
+  - {at: 18.473761032s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 18.829233087s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 18.853661189s, client: typist0, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 659ms}, {after: 9.457s}]}
+  - {at: 18.904083758s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 18.963733953s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 19.038912627s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 19.117799495s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 19.168580865s, client: typist0, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 5.456s, node: core-1}]}
+  - {at: 19.262481432s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 19.303303599s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 19.473060524s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 19.490561425s, client: typist1, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 4.825s}]}
+  - {at: 19.614910683s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 19.688005796s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 19.710903905s, client: typist2, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 4.643s}]}
+  - {at: 19.745355434s, client: typist1, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 4.243s}]}
+  - {at: 19.75527012s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 19.777415887s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.578s, node: edge-1}]}
+  - {at: 19.792142032s, client: typist0, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 5.341s, always: true}]}
+  - {at: 19.796378783s, client: typist2, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 6.463s, always: true}, {after: 10.57s, node: edge-5}]}
+  - {at: 19.844112507s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 20.023668194s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 20.027683753s, client: typist1, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 1.855s}, {after: 7.829s, always: true}]}
+  - {at: 20.063560789s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 20.153864472s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 20.368163022s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 20.39578019s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 20.449220839s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 20.462808066s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 20.473590437s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 20.485264331s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 20.535937756s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 20.553793477s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 20.623373157s, client: typist2, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 7.678s}]}
+  - {at: 20.632107533s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 20.825817057s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 20.908153712s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 20.932419042s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 20.95753794s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 21.002108783s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 21.031820142s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.6s, always: true}, {after: 8.679s, always: true}]}
+  - {at: 21.058673668s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 21.067267209s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.5s, node: edge-1}]}
+  - {at: 21.082452761s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 21.175749057s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 21.294178935s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 21.332649843s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 21.374491422s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 421ms, always: true}]}
+  - {at: 21.430837207s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 21.452548975s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 21.565228401s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 21.592304551s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 21.605879036s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 21.683662729s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 21.766564349s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 21.895806989s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.343s}, {after: 7.765s}]}
+  - {at: 21.927902499s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.133s}]}
+  - {at: 22.180904207s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.243s, node: edge-5}, {after: 13.13s}]}
+  - {at: 22.277177899s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 22.280902439s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 22.347024299s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 22.360046787s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 22.368011464s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 22.424661154s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 22.52878683s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 22.529739148s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 22.827127597s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 22.958633624s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 23.104622729s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 23.140980495s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 23.242878051s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.151s}]}
+  - {at: 23.477752336s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 23.572637491s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 23.625485265s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 23.639651925s, client: typist0, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 6.222s}]}
+  - {at: 23.660355225s, client: typist1, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 4.848s}, {after: 11.133s, always: true}]}
+  - {at: 23.766091157s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 23.81094159s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.076s}]}
+  - {at: 23.829382226s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 23.941182038s, client: typist0, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 7.715s}, {after: 11.231s}]}
+  - {at: 24.037909625s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.147s, node: edge-4}, {after: 3.1s, always: true}]}
+  - {at: 24.049285361s, client: typist2, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 4.688s, node: edge-3}, {after: 12.647s, always: true}]}
+  - {at: 24.35174168s, client: typist1, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 1.605s}, {after: 9.477s}]}
+  - {at: 24.421088908s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 24.480142962s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 24.535413682s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 24.588718849s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 24.615237167s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 24.724365119s, client: typist2, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 24.765737224s, client: typist2, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 24.821948061s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 302ms}, {after: 6.816s}]}
+  - {at: 24.966499741s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 25.009759356s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 25.085743193s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 25.163671161s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 25.164956857s, client: typist2, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.076s, node: edge-3}]}
+  - {at: 25.16666648s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 25.166808848s, client: typist2, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 25.16782438s, client: typist2, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.274s, node: edge-2}]}
+  - {at: 25.572091781s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.859s}, {after: 7.858s, always: true}]}
+  - {at: 25.602000751s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.089s, node: core-2, always: true}]}
+  - {at: 25.634586158s, client: typist2, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 25.688099579s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 25.778091994s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 25.800334005s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 25.844632836s, client: typist1, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 4.425s, always: true}, {after: 8.304s, always: true}]}
+  - {at: 25.960880429s, client: typist2, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 26.097797409s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 26.206978519s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 26.240488885s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 26.374870376s, client: typist2, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 26.540043304s, client: typist2, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.629s, always: true}]}
+  - {at: 26.639451256s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 26.664393683s, client: typist2, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 26.670986372s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.014s}, {after: 13.412s}]}
+  - {at: 26.718877561s, client: typist2, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 26.766271027s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 26.887083382s, client: typist0, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 440ms}, {after: 3.692s, node: core-1, always: true}]}
+  - {at: 26.917125937s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 26.961487004s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 27.125084468s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 27.168725915s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 27.332974921s, client: typist2, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 27.345872221s, client: typist2, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 9.073s}, {after: 12.138s}]}
+  - {at: 27.359226865s, client: typist2, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 4.593s}]}
+  - {at: 27.370693922s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 27.451307548s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 27.508184384s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 27.553221367s, client: typist2, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 27.660690084s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 27.845160232s, client: typist2, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 27.892414897s, client: typist2, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 27.980074373s, client: typist2, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 28.033716134s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 28.098890689s, client: typist2, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 28.251793338s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 28.254672338s, client: typist2, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 28.596779299s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 28.830298951s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 28.888171176s, client: typist1, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 1.451s}, {after: 5.811s, node: edge-2}]}
+  - {at: 28.975573195s, client: typist2, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 28.98091996s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 29.042847731s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 29.090967799s, client: typist1, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 3.757s, node: edge-4}]}
+  - {at: 29.14619555s, client: typist2, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 29.15210752s, client: typist2, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 8.504s, always: true}, {after: 9.049s}]}
+  - {at: 29.213281803s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 29.286127537s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 29.300025239s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.522s}, {after: 10.459s, node: edge-4, always: true}]}
+  - {at: 29.32711183s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 29.331237197s, client: typist2, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 29.37449066s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 29.658288464s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 29.682806109s, client: typist2, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 29.766923161s, client: typist2, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 29.911420105s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 29.935389506s, client: typist2, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.349s, always: true}, {after: 10.91s}]}
+  - {at: 30.035683589s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 30.057484094s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 30.20797759s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 30.253241713s, client: typist1, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 3.103s}]}
+  - {at: 30.289689849s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 30.378635075s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 30.399628745s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 30.410331624s, client: typist2, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 30.464498477s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.051s}, {after: 8.002s, node: core-3}]}
+  - {at: 30.896763029s, client: typist2, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 30.898010202s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 30.900015413s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 31.01127221s, client: typist2, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.123s}]}
+  - {at: 31.129260121s, client: typist2, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 31.181384764s, client: typist2, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 31.227608419s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 31.252686423s, client: typist2, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 31.298527624s, client: typist2, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 31.421897505s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 31.433338056s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 31.581964719s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 31.808936503s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 31.868329s, client: typist1, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 6.629s, always: true}, {after: 13.673s, node: edge-4}]}
+  - {at: 32.023294174s, client: typist0, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 1.264s, node: edge-2}]}
+  - {at: 32.056503278s, client: typist2, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.81s}]}
+  - {at: 32.17033534s, client: typist2, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 32.2937462s, client: typist2, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 32.339938759s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 32.432236216s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 32.462384667s, client: typist2, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.39s}]}
+  - {at: 32.540262047s, client: typist2, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 32.608194116s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.864s}, {after: 11.699s}]}
+  - {at: 32.617731443s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 32.904692119s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 32.943617899s, client: typist2, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 32.995824183s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 33.027407527s, client: typist2, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.89s}]}
+  - {at: 33.112510262s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 33.1691882s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 33.221687753s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 33.235896335s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 33.281367438s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 33.292301651s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 33.331452888s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 33.480619526s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.279s, node: edge-3, always: true}]}
+  - {at: 33.805607908s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.333s}, {after: 8.259s}]}
+  - {at: 33.890458051s, client: typist2, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 33.896365227s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 33.898619992s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 33.909836825s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 33.931345092s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 33.966974939s, client: typist2, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 34.012096016s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 34.071250705s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 34.16904626s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 34.181719416s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 34.240708379s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 34.361494429s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 34.438143747s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 34.609796383s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 34.63529093s, client: typist2, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 6.756s, node: edge-5}, {after: 9.511s}]}
+  - {at: 34.69907344s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 34.885870682s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 34.943213153s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 35.012493762s, client: typist2, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 35.014310294s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 35.371770941s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 35.534336137s, client: typist0, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 7.405s}]}
+  - {at: 35.591566235s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 35.699294002s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 35.7389192s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 35.947054329s, client: typist2, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 35.953684873s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 36.143274163s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.981s}, {after: 11.056s}]}
+  - {at: 36.143680849s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 36.190572851s, client: typist2, node: core-3, text: s0, space: default, keyed: true, retries: [{after: 8.956s, node: edge-5, always: true}]}
+  - {at: 36.194323658s, client: typist2, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 36.261096306s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.252s}, {after: 8.407s, node: core-3}]}
+  - {at: 36.318081401s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 36.324803832s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.863s, always: true}]}
+  - {at: 36.391977398s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 36.410982362s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 36.449685312s, client: typist0, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 124ms, always: true}, {after: 6.06s, node: edge-3}]}
+  - {at: 36.489093405s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.193s, node: edge-2}]}
+  - {at: 36.522427735s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 36.555880441s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 36.673893349s, client: typist2, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 36.714397824s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.294s}, {after: 13.551s}]}
+  - {at: 36.910928667s, client: typist2, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 36.92378304s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 36.936536659s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 36.959045459s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 36.992654054s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.277s}, {after: 11.984s, node: edge-4}]}
+  - {at: 37.023656582s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 37.097587936s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 37.141459549s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 37.147394407s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 37.156317762s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 37.216398068s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 37.25905636s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 37.264675299s, client: typist1, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 8.819s, node: edge-3}, {after: 15.662s, node: edge-1}]}
+  - {at: 37.288072873s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 37.293305538s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 37.308269846s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 37.363161123s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.38s, node: edge-2}]}
+  - {at: 37.372089371s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 37.516338292s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 37.559283584s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 37.571105523s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 37.697442413s, client: typist2, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 1.159s, node: edge-2, always: true}]}
+  - {at: 37.739623138s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.828s, node: edge-1}, {after: 10.232s, node: edge-4}]}
+  - {at: 37.802000168s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 37.898697223s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 37.899529791s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 37.946934212s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 37.972161354s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 38.057873344s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 38.081311848s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 38.098816829s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 38.363261629s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 38.368277329s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 38.482151423s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 38.539563354s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.024s}]}
+  - {at: 38.590559289s, client: typist1, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 8.251s, node: edge-4, always: true}, {after: 14.402s, always: true}]}
+  - {at: 38.641814454s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 38.654229094s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 38.738411578s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 38.773940946s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 38.794220448s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 38.831907548s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.273s, node: edge-4}, {after: 9.24s, always: true}]}
+  - {at: 38.932552086s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.382s}]}
+  - {at: 38.958399454s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 39.23227649s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.798s}, {after: 11.511s, node: edge-1}]}
+  - {at: 39.400503581s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 39.421384746s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 39.490522249s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 39.63310997s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 39.693280933s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 39.96045181s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 40.236297993s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 164ms, node: edge-4}, {after: 943ms}]}
+  - {at: 40.313245453s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 9.065s, always: true}]}
+  - {at: 40.516794305s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 40.753295864s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 40.817814432s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.458s}, {after: 13.946s}]}
+  - {at: 40.863394189s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 40.983562043s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.513s, node: edge-5}, {after: 15.297s}]}
+  - {at: 40.989080716s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 41.010323582s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 41.060543761s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 41.107799686s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 41.119973854s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 41.180996246s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 41.214106081s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 41.330830905s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 41.504121522s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 41.529446193s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 41.570803637s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 41.695248176s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 838ms, node: core-2}, {after: 6.063s}]}
+  - {at: 41.709598067s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 41.725040277s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 41.811565676s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 41.841656305s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 41.929383728s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 42.057997799s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 42.069448181s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 42.175507099s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 42.220185632s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 42.284790987s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 42.336234102s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 42.409649832s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 42.495162037s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 42.514653511s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 42.554106747s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.887s}]}
+  - {at: 42.771688908s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.226s}]}
+  - {at: 42.872581144s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 42.929645548s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 43.121040133s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 43.168769252s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 43.36562954s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 43.431156884s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 43.582356512s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 43.65695743s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 43.799220715s, client: typist1, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 158ms, node: core-1}]}
+  - {at: 43.832328364s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 43.968978731s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.256s, always: true}]}
+  - {at: 44.117183727s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 44.294127622s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 44.310061787s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 614ms, node: edge-1, always: true}]}
+  - {at: 44.345604255s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 44.57276266s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 44.77944401s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 44.871235286s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 44.876194295s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 710ms, node: edge-3}]}
+  - {at: 44.884513819s, client: typist2, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 8.778s, always: true}, {after: 15.384s}]}
+  - {at: 44.954333793s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 45.156840355s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 45.189317909s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 45.23738187s, client: typist0, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 935ms}, {after: 1.746s}]}
+  - {at: 45.298043407s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 45.317683911s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 45.348590809s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 45.486618995s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 45.561127844s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 45.641201144s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 45.683259781s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 45.700162618s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 45.715720357s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 45.839483757s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 45.865530739s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 45.881550721s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 45.946576629s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 46.129210923s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 46.135554748s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 46.138102641s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.319s, node: core-1}]}
+  - {at: 46.233392586s, client: typist2, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 354ms}, {after: 2.455s}]}
+  - {at: 46.408418109s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 46.504017426s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 46.525773775s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 46.53007486s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 46.570631442s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.833s, always: true}]}
+  - {at: 46.652412252s, client: typist1, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 8.186s, node: edge-3, always: true}, {after: 9.803s, always: true}]}
+  - {at: 46.700984236s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 46.72174459s, client: typist1, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 5.362s}]}
+  - {at: 46.840785048s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 46.989366126s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 47.088161492s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 47.116079065s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 47.136233885s, client: typist1, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 8.143s}]}
+  - {at: 47.173756965s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 47.196495683s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 47.220400743s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 47.266265044s, client: typist1, node: core-3, text: s0, space: default, keyed: true, retries: [{after: 7.399s, node: edge-4}, {after: 14.763s}]}
+  - {at: 47.32867798s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 47.533657604s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 47.619137684s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 47.65950305s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 47.780133326s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 47.803810072s, client: typist1, node: core-3, text: s0, space: default, keyed: true, retries: [{after: 6.065s}, {after: 13.249s}]}
+  - {at: 47.897364706s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.545s, node: core-1}]}
+  - {at: 48.012133964s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 48.143641792s, client: typist0, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 6.738s, always: true}, {after: 8.562s}]}
+  - {at: 48.16470137s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 48.589184976s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.569s, always: true}]}
+  - {at: 48.634776039s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 48.657315882s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 48.773928947s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 48.951767853s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.557s, node: edge-4, always: true}, {after: 14.629s, node: core-3}]}
+  - {at: 49.012558209s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 49.14820015s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.607s}]}
+  - {at: 49.210626507s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 49.26556178s, client: typist2, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 8.995s}, {after: 15.451s}]}
+  - {at: 49.43657015s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 49.467103885s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 533ms, node: edge-5}]}
+  - {at: 49.522023426s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 49.543175838s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 49.566469732s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 49.569782682s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 49.666407291s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 49.694973511s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 49.720005948s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.302s, node: edge-2, always: true}]}
+  - {at: 49.812664351s, client: typist2, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 49.821027702s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 50.044123833s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 50.081340473s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 50.172103938s, client: typist2, node: core-3, text: s0, space: default, keyed: true, retries: [{after: 5.867s, node: edge-1}, {after: 13.211s}]}
+  - {at: 50.185706225s, client: typist2, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 50.20254698s, client: typist2, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 50.375415382s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 50.465158641s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.98s, always: true}]}
+  - {at: 50.520221501s, client: typist1, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 828ms}, {after: 6.558s, always: true}]}
+  - {at: 50.573046986s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 50.596489914s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.532s, node: edge-1}]}
+  - {at: 50.841210713s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 51.123131334s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 51.173067055s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 51.183956455s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 51.390040568s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 51.478443751s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 51.542573272s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 51.643597286s, client: typist0, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 3.863s, node: edge-1, always: true}]}
+  - {at: 51.710938018s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 51.71512975s, client: typist2, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 51.74203877s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 51.828860598s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.048s}]}
+  - {at: 51.832319888s, client: typist2, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 51.934719457s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 52.165527697s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 52.235038848s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 52.355217112s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 52.575391809s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 52.617518193s, client: typist0, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 5.09s}]}
+  - {at: 52.639817068s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.567s, node: edge-3}, {after: 13.995s, node: core-2}]}
+  - {at: 52.822399209s, client: typist1, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 1.11s}]}
+  - {at: 52.828026758s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.935s, node: edge-3}, {after: 10.044s}]}
+  - {at: 52.89789612s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 52.951575656s, client: typist2, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 52.977204437s, client: typist2, node: core-3, text: s0, space: default, keyed: true, retries: [{after: 1.964s, node: edge-2}, {after: 9.004s}]}
+  - {at: 52.977775819s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 52.996229749s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 53.033100513s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 53.083166387s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 53.08835222s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 53.092242653s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.9s}, {after: 10.833s, always: true}]}
+  - {at: 53.12329473s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 53.149953258s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 53.162551373s, client: typist2, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 53.302878811s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 53.390155486s, client: typist2, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 53.432197141s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 53.456581976s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 53.603206916s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 53.743250569s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 53.768586501s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 53.793465807s, client: typist2, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 53.92086154s, client: typist1, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 7.469s}]}
+  - {at: 53.930360639s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 53.957823299s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 53.996585666s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 54.002470993s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 54.046376517s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 54.095642659s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 54.119923511s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 54.200941416s, client: typist2, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 54.253358738s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 54.306592731s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 54.333380981s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 54.367130958s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 54.444546191s, client: typist2, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 54.596519752s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 54.67899035s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 54.681070558s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 54.919891387s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 54.963202823s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 55.063076083s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 55.108425003s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 55.150222247s, client: typist2, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 55.190419607s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 55.231208445s, client: typist2, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 55.280305602s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 55.310351217s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 55.345040937s, client: typist0, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 7.52s, always: true}]}
+  - {at: 55.383462633s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 55.394835851s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 55.411564876s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.266s, node: edge-1}, {after: 12.654s, node: edge-4, always: true}]}
+  - {at: 55.551987685s, client: typist2, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 55.619975118s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 55.621059403s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 55.672004176s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 55.793380879s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 55.803965541s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 55.809114004s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 55.850981485s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 55.906262673s, client: typist1, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 4.209s, node: core-1}, {after: 12.057s, node: edge-1}]}
+  - {at: 55.922393705s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 55.951226778s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 56.065430438s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.31s}]}
+  - {at: 56.328002392s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 56.339036495s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 56.348469404s, client: typist2, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 56.824550162s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 56.845633241s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 56.876617718s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 56.986284818s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 57.065665381s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 57.365707522s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 57.375356618s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.712s}, {after: 10.802s}]}
+  - {at: 57.44778024s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 57.449742968s, client: typist2, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 57.463930516s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 57.490623153s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 57.50427323s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 57.541091586s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 57.700278805s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 57.817017701s, client: typist2, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 57.959314459s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 57.982204911s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 58.012505474s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 58.046956473s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 58.078243705s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 58.272049544s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 58.373699248s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 58.438981264s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 58.54679078s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 58.581155714s, client: typist1, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 4.487s, always: true}]}
+  - {at: 58.603176306s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 58.611485142s, client: typist1, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 8.458s, node: core-3}]}
+  - {at: 58.786919142s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 58.840556614s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 58.865496142s, client: typist2, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 58.898989538s, client: typist2, node: core-3, text: s0, space: default, keyed: true, retries: [{after: 687ms}]}
+  - {at: 58.903861724s, client: typist1, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 8.995s, always: true}, {after: 17.805s}]}
+  - {at: 58.933036399s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 58.981785695s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 59.037868991s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.904s, node: core-1}]}
+  - {at: 59.055772655s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 59.08121899s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 59.143987519s, client: typist2, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 59.168542061s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 59.364356815s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 59.432565764s, client: typist2, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 59.50417548s, client: typist2, node: core-3, text: s0, space: default, keyed: true, retries: [{after: 2.722s, node: core-2}]}
+  - {at: 59.626083298s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 59.758204025s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 59.889367049s, client: typist2, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 59.988018182s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m0.114835376s, client: typist2, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m0.117773421s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m0.145232657s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 1m0.19460251s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m0.209004363s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m0.20910381s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m0.258410433s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m0.261657551s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 1m0.267606099s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m0.417885578s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m0.448973461s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.489s}, {after: 5.927s, always: true}]}
+  - {at: 1m0.518518375s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m0.52309895s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m0.660274233s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m0.702638924s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m0.983067394s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m1.149282302s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m1.517545571s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m1.525497206s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m1.527538874s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m1.543930053s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m1.566498439s, client: typist2, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m1.617543197s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.246s}]}
+  - {at: 1m1.754126982s, client: typist0, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 8.12s}]}
+  - {at: 1m1.778462787s, client: typist0, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 2.662s, always: true}, {after: 10.99s}]}
+  - {at: 1m1.793017076s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m1.855610943s, client: typist2, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m1.880909296s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m2.437422694s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m2.445030331s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 1m2.52817471s, client: typist1, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 1.556s}]}
+  - {at: 1m2.578987931s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 1m2.707694028s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m2.753095008s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m2.825291787s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m2.968970768s, client: typist1, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 3.95s, node: core-2}]}
+  - {at: 1m3.230452706s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m3.445383911s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m3.44871902s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m3.622340219s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m3.776183462s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m3.809151777s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m4.043381014s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m4.063970146s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m4.100561532s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m4.272238898s, client: typist1, node: core-3, text: s0, space: default, keyed: true, retries: [{after: 4.183s}, {after: 10.357s, node: edge-2}]}
+  - {at: 1m4.383908045s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m4.413359679s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m4.443791154s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m4.491900672s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m4.509864253s, client: typist1, node: core-3, text: s0, space: default, keyed: true, retries: [{after: 3.318s}, {after: 8.387s, node: core-3}]}
+  - {at: 1m4.587498251s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.913s}]}
+  - {at: 1m4.633968691s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m4.697378724s, client: typist1, node: core-3, text: s0, space: default, keyed: true, retries: [{after: 811ms, node: core-2}]}
+  - {at: 1m4.791442258s, client: typist1, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 4.637s, always: true}, {after: 7.427s, always: true}]}
+  - {at: 1m4.916258952s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.182s, node: edge-5}, {after: 8.642s}]}
+  - {at: 1m4.968708304s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m5.198925883s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m5.315074584s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m5.506441693s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m5.514268025s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m5.543119783s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m5.71597985s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m5.767918922s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m5.805155888s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m5.863469534s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m6.040288329s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m6.239337177s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m6.287100645s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m6.331777971s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m6.407717507s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.656s}, {after: 7.36s, always: true}]}
+  - {at: 1m6.507939437s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m6.584290244s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m6.703048246s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m6.87334192s, client: typist2, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 5.677s}, {after: 7.826s}]}
+  - {at: 1m6.907552167s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m6.945978442s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m7.009470645s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m7.072658151s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m7.148644319s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.659s, always: true}, {after: 11.883s, always: true}]}
+  - {at: 1m7.176206239s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m7.183142074s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m7.191149525s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m7.203587017s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.356s}, {after: 10.37s, node: core-3}]}
+  - {at: 1m7.22127322s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.202s}]}
+  - {at: 1m7.225023627s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m7.228459086s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.422s, always: true}]}
+  - {at: 1m7.432587392s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m7.779704619s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.274s, node: edge-2}]}
+  - {at: 1m7.792981467s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m7.819924581s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m7.859674275s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m7.876657662s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m7.891764775s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m7.940053585s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m7.970092985s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.717s}, {after: 5.83s}]}
+  - {at: 1m8.196022445s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m8.419898755s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m8.429495096s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m8.451911826s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m8.691726009s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m8.814292276s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m8.900817346s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m9.022679528s, client: typist2, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 3.875s}, {after: 8.302s, node: edge-4}]}
+  - {at: 1m9.026241744s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m9.319320581s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m9.327181177s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m9.47263865s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m9.5231296s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m9.655839453s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m9.728045804s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m9.787826087s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m9.922469584s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.709s, always: true}, {after: 8.714s}]}
+  - {at: 1m9.98088902s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m10.015402059s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m10.035491543s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m10.138013549s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.96s}]}
+  - {at: 1m10.142046424s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m10.171037131s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m10.186060288s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m10.227188305s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m10.549162186s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.625s, node: core-1}, {after: 13.579s}]}
+  - {at: 1m10.624815934s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m10.717886544s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m10.789832945s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m10.920765588s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m10.980491689s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m11.03287256s, client: typist0, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 3.084s, node: edge-4}]}
+  - {at: 1m11.234011814s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m11.318747801s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m11.374239418s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m11.515598609s, client: typist0, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 7.066s, always: true}, {after: 13.604s, node: edge-2}]}
+  - {at: 1m11.516993837s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m11.533443373s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m11.641709662s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m11.676406292s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m11.723762064s, client: typist1, node: core-3, text: s0, space: default, keyed: true, retries: [{after: 2.227s, always: true}]}
+  - {at: 1m11.741125716s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m11.759712896s, client: typist1, node: core-3, text: s0, space: default, keyed: true, retries: [{after: 8.972s}, {after: 11.355s}]}
+  - {at: 1m11.777408158s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m11.787335911s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m11.840434107s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m11.847597399s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m11.947682864s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m11.97889375s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m11.985221203s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m12.040706969s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m12.160342719s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m12.226201877s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m12.292863265s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m12.423078111s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m12.556385278s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.481s}, {after: 6.686s, always: true}]}
+  - {at: 1m12.672397439s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m12.747888099s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.489s}, {after: 4.318s}]}
+  - {at: 1m12.841680124s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m12.847692244s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m12.871201367s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m13.020589352s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m13.043528015s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m13.114061419s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m13.126534682s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m13.156277119s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m13.286697534s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m13.534992127s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m13.788706036s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 772ms, node: edge-1}, {after: 6.971s, node: core-1}]}
+  - {at: 1m13.797160152s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m13.825076978s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m13.934964203s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m14.102384909s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m14.139082s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.02s}]}
+  - {at: 1m14.154731916s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 1m14.179256035s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m14.194707219s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 1m14.256037987s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m14.299332803s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 1m14.410866683s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 1m14.426406503s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m14.525576677s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m14.536057669s, client: typist1, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 3.734s, node: core-3}]}
+  - {at: 1m14.536468871s, client: typist2, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 7.591s}]}
+  - {at: 1m14.537028576s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m14.581170236s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m14.699293805s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.366s, node: edge-4}, {after: 3.174s}]}
+  - {at: 1m14.793128728s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m14.840693854s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 1m14.904579423s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 1m14.915523021s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m14.930129164s, client: typist0, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 8.762s}, {after: 9.555s}]}
+  - {at: 1m15.001821943s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m15.004749176s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 1m15.152037135s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m15.156637097s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m15.225770829s, client: typist2, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m15.29154821s, client: typist2, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 7.714s}]}
+  - {at: 1m15.332490759s, client: typist2, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m15.368304129s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m15.450427103s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 8.782s, always: true}, {after: 13.57s}]}
+  - {at: 1m15.519188059s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.206s}, {after: 6.431s}]}
+  - {at: 1m15.558235479s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m15.823994561s, client: typist2, node: core-3, text: s0, space: default, keyed: true, retries: [{after: 7.116s}]}
+  - {at: 1m16.01729596s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m16.063059175s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m16.145092963s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 1m16.149958152s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 1m16.229458408s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.082s, node: core-3}, {after: 10.541s}]}
+  - {at: 1m16.507308846s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m16.508854747s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m16.576279602s, client: typist2, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m16.807240016s, client: typist2, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m16.809489612s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m16.999916544s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m17.016068885s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m17.057260678s, client: typist2, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m17.064444045s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.454s}, {after: 8.253s, node: edge-4}]}
+  - {at: 1m17.132090063s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m17.143996871s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 1m17.162899441s, client: typist2, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m17.260776437s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m17.282675626s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.372s}]}
+  - {at: 1m17.481051975s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 640ms}, {after: 9.092s}]}
+  - {at: 1m17.801101739s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m17.919285391s, client: typist2, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m18.175731336s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.609s}, {after: 13.609s, always: true}]}
+  - {at: 1m18.269673103s, client: typist2, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m18.350655558s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 5.038s, node: core-3}, {after: 8.504s, node: edge-5, always: true}]}
+  - {at: 1m18.479219323s, client: typist2, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m18.647692513s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.144s}]}
+  - {at: 1m18.790013691s, client: typist2, node: core-3, text: s0, space: default, keyed: true, retries: [{after: 408ms}]}
+  - {at: 1m18.864887457s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m18.880607127s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m18.935851127s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m18.996482319s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m19.009030947s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.999s, node: core-2}]}
+  - {at: 1m19.083036116s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m19.110820906s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m19.160373809s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.267s, always: true}]}
+  - {at: 1m19.307397095s, client: typist2, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m19.374278273s, client: typist1, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 5.922s}]}
+  - {at: 1m19.384924058s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.439s, node: edge-3}]}
+  - {at: 1m19.564314068s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m19.591857561s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m19.646219677s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m19.683619868s, client: typist2, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m19.764604316s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m19.884692281s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m19.914046751s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m20.021293237s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m20.043303376s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m20.049290831s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m20.126114658s, client: typist2, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m20.139776418s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m20.150314163s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m20.502259293s, client: typist1, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 4.153s}, {after: 9.841s}]}
+  - {at: 1m20.522617379s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m20.532260285s, client: typist2, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m20.551257427s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m20.567158972s, client: typist2, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.035s}]}
+  - {at: 1m20.705198122s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m20.873382288s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m20.89544658s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m20.903008491s, client: typist2, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.774s}, {after: 5.423s}]}
+  - {at: 1m20.971434708s, client: typist2, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 1m20.986335439s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m21.019298748s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m21.176971176s, client: typist2, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 1m21.18140145s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m21.220523174s, client: typist2, node: core-3, text: s0, space: default, keyed: true, retries: [{after: 1.021s, node: edge-2, always: true}, {after: 1.144s, node: core-1}]}
+  - {at: 1m21.355505329s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m21.36917489s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m21.667674544s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m21.690014173s, client: typist2, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m21.705317979s, client: typist0, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 617ms}, {after: 7.426s}]}
+  - {at: 1m21.756175748s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m21.851187246s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.512s}]}
+  - {at: 1m22.174893712s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.269s, always: true}, {after: 9.882s}]}
+faults:
+  - {at: 1.327718944s, for: 104.601207ms, degrade: {nodes: [edge-1], delay: 896.643454ms, jitter: 551.44582ms, loss: {chance: 35.987711828293756%, correlation: 48.173892894020504%, keep_mean: true}}}
+  - {at: 8.020482825s, for: 1.10215089s, crash: {nodes: [core-1]}}
+  - {at: 9.656612642s, for: 38.497917356s, slow_disk: {nodes: [edge-2], by: 516.453656ms}}
+  - {at: 20.964608024s, for: 11.314934618s, upgrade: {nodes: [edge-4]}}
+  - {at: 24.4547066s, for: 26.411823705s, partition: {nodes: [core-1, core-2, core-3, edge-1], from: [core-2], direction: from}}
+  - {at: 28.664941198s, for: 12.213444966s, slow_disk: {nodes: [core-3], by: 51.098006ms}}
+  - {at: 36.103784687s, for: 2.066930877s, degrade: {nodes: [edge-1, edge-5], direction: to, delay: 422.005676ms, jitter: 834.98163ms, loss: {chance: 20.783346708249228%, correlation: 36.56720379717294%, keep_mean: true}}}
+  - {at: 40.43692135s, for: 282.921824ms, pause: {nodes: [edge-3]}}
+  - {at: 51.622412884s, for: 550.514781ms, partition: {nodes: [edge-1, edge-4, edge-5], direction: from}}
+  - {at: 1m7.45680014s, for: 12.478796376s, move_link: {nodes: [edge-1], to: [core-1]}}
+  - {at: 1m18.85623981s, for: 3.71817846s, clock_step: {nodes: [edge-2], by: 18.356039427s}}
+  - {at: 1m19.528736211s, for: 5.743406029s, pause: {nodes: [core-2]}}
+expect: {converge: true}

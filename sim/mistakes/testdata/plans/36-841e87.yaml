@@ -1,0 +1,257 @@
+# Written by the simulator.
+drawn: true
+name: ""
+shows: ""
+length: 43.629153584s
+settle: 4m
+required: 0
+messages: false
+whole_spaces: true
+history: 4.17391788s
+retention: 2.023944396s
+timing: {}
+nodes:
+  - {core: core-1, drift: 48.5ppm}
+  - {core: core-2, drift: -46ppm}
+  - {core: core-3, drift: 8.5ppm}
+  - {edge: edge-1, spaces: ["*"], drift: -49.75ppm, clock: -22.097330066s, compress: true}
+  - {edge: edge-2, spaces: ["*"], drift: -10.25ppm, ntp: true, compress: true}
+  - {edge: edge-3, spaces: ["*"], drift: 38.5ppm}
+  - {edge: edge-4, spaces: ["*"], drift: 32.75ppm}
+  - {edge: edge-5, spaces: ["*"], drift: 1.75ppm, compress: true}
+links:
+  default: {delay: 43.520275ms, jitter: 33.392982ms}
+time: {poll: 1.713573251s, servers: [{name: ntp-2, delay: 4.454829ms, jitter: 1.062441ms, conduct: denying, from: 19.137253198s, for: 7.73234126s}, {name: ntp-3, delay: 27.362001ms, jitter: 370.13µs, loss: 7.472365521926433%}, {name: ntp-4, delay: 41.004607ms, jitter: 16.450186ms, loss: 22.093104901571445%}, {name: ntp-1, delay: 6.104323ms, jitter: 115.875µs}]}
+workload: {clients: 7, sessions: 1, every: 2.618061083s, batch: 2, roam: 11.730554260057684%, same: 50.61406426326454%, keyed: 80.83130858179006%, if_match: 0.3187013239094283%, core: 2.6082773884839927%, mix: {open: 6, append: 50, edit: 5, patch: 15, add: 6, insert: 4, remove: 2, move: 6, read: 12, changes: 1}}
+calls:
+  - {at: 39.767396ms, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 194.118113ms, client: typist3, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 283.443301ms, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 425.774167ms, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 721.379231ms, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1.08528875s, client: typist3, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1.158789541s, client: typist3, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1.191789026s, client: typist3, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1.39594369s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1.3967021s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1.507944877s, client: typist3, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1.533408698s, client: typist3, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 592ms, always: true}]}
+  - {at: 1.55229803s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 2.029919861s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 2.144959546s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.357s}, {after: 13.788s}]}
+  - {at: 2.339910903s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.369s, node: edge-5}]}
+  - {at: 2.402273985s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 2.532756469s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.375s}, {after: 4.561s}]}
+  - {at: 2.592743272s, client: typist3, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 2.659852081s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 2.887511981s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 3.140917893s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 3.537363504s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 3.546947051s, client: typist2, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 3.630952993s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 3.691271691s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 3.807305564s, client: typist3, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 3.92089679s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 4.075098367s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 4.169404496s, client: typist3, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 4.300491229s, client: typist3, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 4.483239226s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 5.186201447s, client: typist3, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 5.424828947s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 5.671898438s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 5.717415282s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 6.233196129s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 6.544189698s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 6.64194968s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 7.007358466s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 7.076171209s, client: typist2, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 7.232874474s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 7.24444304s, client: typist3, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 7.311780178s, client: typist3, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 7.679084601s, client: typist3, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 7.986309009s, client: typist2, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 8.20558376s, client: typist3, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 8.220400241s, client: typist3, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 8.311928569s, client: typist2, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 6.097s, always: true}]}
+  - {at: 8.428398641s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 8.499806288s, client: typist2, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 8.670555483s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 8.962032971s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.328s}]}
+  - {at: 9.179808485s, client: typist3, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 9.240653985s, client: typist3, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 9.300873399s, client: typist2, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 1.241s, always: true}, {after: 5.731s, node: edge-3}]}
+  - {at: 9.546435923s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 9.983845114s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 10.037244389s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 10.830261606s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 10.967800485s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.06s, node: edge-1}, {after: 11.274s, always: true}]}
+  - {at: 10.985190459s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 11.310525193s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 11.464668154s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 11.541387332s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 11.592709588s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 11.714952493s, client: typist3, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 11.975440596s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 12.216167116s, client: typist2, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 12.314976295s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.225s, node: edge-4, always: true}]}
+  - {at: 13.269948784s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 13.309410228s, client: typist3, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 4.829s, node: edge-4}]}
+  - {at: 13.345210815s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 13.438220874s, client: typist1, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 8.712s, always: true}]}
+  - {at: 13.459455062s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 13.581403916s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 13.627106699s, client: typist3, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 13.896981794s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 14.083483723s, client: typist3, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 14.254569682s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 14.463050177s, client: typist3, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 14.564242302s, client: typist3, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 14.98489618s, client: typist3, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 15.491469284s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 15.750760864s, client: typist3, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 16.626827407s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 16.913285569s, client: typist3, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 17.187745127s, client: typist0, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 2.639s, always: true}]}
+  - {at: 17.291895485s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 17.319710807s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 17.48405659s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 17.910680451s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 18.152673945s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 18.206438561s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 18.677988847s, client: typist0, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 1.366s, node: edge-5}, {after: 5.843s}]}
+  - {at: 18.743185778s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 19.240396245s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 19.583623901s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 19.872962915s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.052s, always: true}, {after: 6.362s}]}
+  - {at: 20.268149587s, client: typist3, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 20.804242007s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 20.992494136s, client: typist3, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 21.096510197s, client: typist3, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 4.021s}, {after: 5.612s, always: true}]}
+  - {at: 21.204472781s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 21.293345292s, client: typist2, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 3.258s}, {after: 4.281s, node: edge-5, always: true}]}
+  - {at: 22.476435317s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 22.698163855s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.969s}, {after: 11.276s}]}
+  - {at: 22.84216469s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 22.981337517s, client: typist3, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 23.075956342s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 23.170515663s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 23.550871682s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 23.685336796s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 23.902380705s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 24.024865211s, client: typist3, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 24.100463282s, client: typist3, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 795ms, node: edge-4}]}
+  - {at: 24.186827069s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 24.254695462s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.657s}, {after: 13.192s}]}
+  - {at: 24.31064689s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 24.35730809s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 24.45966405s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 24.678390082s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 25.533134535s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 25.938655192s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 26.120635959s, client: typist3, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 26.159071405s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 26.382789115s, client: typist3, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 3.204s}, {after: 12.163s}]}
+  - {at: 26.544395491s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 26.697084027s, client: typist3, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 3.412s}]}
+  - {at: 26.733279058s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 27.080992052s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 27.102557939s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 27.125857129s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 27.316304127s, client: typist3, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 27.368374787s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 27.542077394s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 27.645709306s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 27.694473318s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 27.836911495s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 28.267741913s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 28.27348774s, client: typist3, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 28.831972956s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 28.86181513s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 29.086656368s, client: typist3, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 29.592271083s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 29.889685759s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 29.924279184s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 29.926098823s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 29.950022574s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 30.168381593s, client: typist3, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 6.28s}, {after: 12.273s, node: edge-5}]}
+  - {at: 30.176106578s, client: typist3, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 30.356222089s, client: typist0, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 3.034s}]}
+  - {at: 30.575591348s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 30.677239736s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 30.961678253s, client: typist0, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 5.235s}]}
+  - {at: 30.976459557s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 31.35810508s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 31.504136709s, client: typist3, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 31.783843011s, client: typist3, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 31.822240092s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 32.397710895s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.432s}]}
+  - {at: 32.490756082s, client: typist3, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 32.622796673s, client: typist0, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 4.433s, always: true}, {after: 13.261s, always: true}]}
+  - {at: 32.645395877s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 32.687814516s, client: typist3, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.208s, node: edge-2}, {after: 10.284s, always: true}]}
+  - {at: 33.052972465s, client: typist2, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 1.721s}, {after: 8.598s, node: edge-1}]}
+  - {at: 33.121615458s, client: typist3, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 33.171295483s, client: typist3, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 33.240451402s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 33.696488741s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 33.768176521s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 33.791370703s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 34.080910137s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 34.338214975s, client: typist2, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 3.004s, node: edge-2}, {after: 5.318s, node: edge-4}]}
+  - {at: 34.461218841s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 34.501992026s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 34.538697936s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 34.728841332s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 34.837338444s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 35.167728958s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 35.470428477s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 35.593590551s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 35.641070317s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 35.671574762s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.205s, node: edge-5}]}
+  - {at: 35.691225162s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 35.85882004s, client: typist3, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 36.138220864s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 36.156625115s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 36.413634161s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 36.555427341s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 36.65236758s, client: typist3, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.525s}, {after: 11.114s, always: true}]}
+  - {at: 36.722683461s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.615s}]}
+  - {at: 36.954611851s, client: typist0, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 8.137s}]}
+  - {at: 36.968946157s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 37.121512245s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 38.061452153s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.984s}]}
+  - {at: 38.154880942s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 38.366236408s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 38.391318228s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 38.603362906s, client: typist3, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 39.141490236s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 39.518421936s, client: typist3, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 39.792947601s, client: typist3, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 39.817103949s, client: typist3, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 39.884968374s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 40.04335167s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 40.299579185s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 40.472780428s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 41.016992702s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 41.052971438s, client: typist3, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 309ms, node: edge-4, always: true}, {after: 7.585s}]}
+  - {at: 41.278236631s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 41.285786474s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 41.500573686s, client: typist3, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 41.679288097s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 41.682856184s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 41.698800948s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 42.019537828s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 42.25948612s, client: typist3, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.6s}]}
+  - {at: 42.364636234s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 42.437905651s, client: typist3, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.407s}, {after: 15.26s}]}
+  - {at: 42.562456861s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 42.580331874s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 42.746724192s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 43.108025202s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 588ms, node: edge-2, always: true}]}
+  - {at: 43.258162503s, client: typist3, node: edge-4, text: s0, space: default, keyed: true}
+faults:
+  - {at: 8.279941035s, for: 5.276320647s, partition: {nodes: [edge-4]}}
+  - {at: 12.772653522s, for: 20.776881555s, clone: {nodes: [edge-2], ago: 17.101917573s}}
+  - {at: 24.233480154s, for: 1.535043852s, crash: {nodes: [core-1, core-2, core-3]}}
+  - {at: 28.556811111s, for: 11.265761273s, partition: {nodes: [core-1, edge-3]}}
+expect: {converge: true}

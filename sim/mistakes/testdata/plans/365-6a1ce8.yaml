@@ -1,0 +1,229 @@
+# Written by the simulator.
+drawn: true
+name: ""
+shows: ""
+length: 1m26.592831575s
+settle: 4m
+required: 0
+messages: false
+budget: 3
+small_limits: true
+whole_spaces: true
+tool_calls: 19
+timing: {}
+nodes:
+  - {core: core-1, drift: -30.75ppm}
+  - {core: core-2, drift: 46.75ppm}
+  - {core: core-3, drift: -18.25ppm}
+  - {edge: edge-1, spaces: ["*"], drift: 2.75ppm, join: 30.165068622s, compress: true}
+  - {edge: edge-2, drift: -12.5ppm}
+  - {edge: edge-3, spaces: ["*"], drift: 44ppm}
+  - {edge: edge-4, spaces: ["*"], drift: 32.25ppm}
+  - {edge: edge-5, spaces: ["*"], drift: -3.75ppm}
+links:
+  default: {delay: 30.190546ms, jitter: 16.693052ms, duplicate: 1.31281634678867%, reorder: 3.5413547528320245%}
+workload: {clients: 5, sessions: 10, every: 4s, batch: 1, spaces: [default, store-42], roam: 1.7300589530338306%, same: 4.1152234042156954%, keyed: 71.04164744039053%, reuse: 11.659518313685416%, core: 40.19850268099903%, mix: {open: 3, append: 50, edit: 5, redact: 1, patch: 15, add: 6, remove: 2, read: 12, changes: 1}, ttl: 3.482635433s, at_cores: true}
+calls:
+  - {at: 503.886793ms, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 2.158220285s, client: typist3, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 2.454129133s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.891s}]}
+  - {at: 2.659955302s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 2.855600581s, client: typist1, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 3.404s, node: edge-2}]}
+  - {at: 3.487505549s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 3.681206908s, client: typist3, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 4.24003198s, client: typist0, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 1.993s}]}
+  - {at: 4.830641562s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 5.207641014s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.737s}, {after: 12.272s, node: edge-2}]}
+  - {at: 5.398283047s, client: typist3, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 5.716276843s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.038s, always: true}, {after: 8.291s, always: true}]}
+  - {at: 7.765347166s, client: typist3, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 8.247207086s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 8.654114218s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 9.015898594s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 9.683426869s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 9.921022097s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 10.188415005s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 10.670331023s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 11.148153367s, client: typist3, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 11.939995634s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.147s, always: true}, {after: 9.302s}]}
+  - {at: 12.345470222s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 12.680048396s, client: typist3, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.915s}]}
+  - {at: 13.154470693s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 14.039036313s, client: typist2, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 6.559s}, {after: 13.018s, node: edge-1}]}
+  - {at: 14.326644702s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 14.540113599s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 14.808664209s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.774s}, {after: 15.189s}]}
+  - {at: 15.614217453s, client: typist3, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 15.830476219s, client: typist3, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.556s, node: core-3}, {after: 7.966s}]}
+  - {at: 16.572992725s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 16.826077542s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 17.051456609s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 17.355491514s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 17.850854661s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 18.252431186s, client: typist3, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 18.473629675s, client: typist1, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 2.741s}]}
+  - {at: 18.913383074s, client: typist3, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 19.082414886s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 19.255687224s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 20.255753714s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 20.664616153s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 20.917353974s, client: typist3, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 22.125020388s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 483ms, node: core-3}, {after: 5.962s, node: edge-1, always: true}]}
+  - {at: 22.418863903s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 22.649886988s, client: typist3, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 335ms, node: edge-1, always: true}, {after: 5.127s, node: edge-3}]}
+  - {at: 22.87651845s, client: typist1, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 4.399s, node: edge-2}, {after: 10.881s}]}
+  - {at: 23.018855817s, client: typist3, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 23.551479406s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 23.980910594s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.932s}, {after: 11.237s}]}
+  - {at: 24.395676924s, client: typist3, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 25.36225639s, client: typist0, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 7.549s}, {after: 10.802s, node: edge-1}]}
+  - {at: 25.78454283s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 26.365111036s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 26.566746401s, client: typist3, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 26.886160862s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 27.511422572s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.698s, node: core-2}]}
+  - {at: 28.030878512s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 28.848426411s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 29.311375156s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 29.456862279s, client: typist3, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 30.959748064s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 31.127088102s, client: typist3, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 31.695912743s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 31.837986661s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 32.184974625s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 32.334572387s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 32.822450297s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 32.953499136s, client: typist1, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 541ms}]}
+  - {at: 33.194974126s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 33.713547805s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.666s}]}
+  - {at: 33.922283153s, client: typist3, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 34.778681876s, client: typist0, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 2.993s, always: true}]}
+  - {at: 35.153010173s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 35.359872704s, client: typist3, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 8.049s, node: edge-5}]}
+  - {at: 35.765551448s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 37.227669118s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 38.056095082s, client: typist3, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 39.033447699s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 39.433122215s, client: typist3, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 40.114458247s, client: typist3, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 40.286321113s, client: typist3, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 40.752998262s, client: typist3, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.75s, always: true}]}
+  - {at: 41.774047742s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.43s, always: true}]}
+  - {at: 41.997491727s, client: typist3, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 42.296046237s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 42.532805674s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 42.944086264s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 43.258904815s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 43.451579995s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 43.647425033s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 43.816793265s, client: typist3, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 44.147899499s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.219s, node: edge-1}, {after: 12.205s}]}
+  - {at: 44.293548305s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 44.841085372s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 45.717167898s, client: typist2, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 5.667s}, {after: 12.049s}]}
+  - {at: 46.583295643s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 47.017975587s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 793ms}, {after: 3.469s, always: true}]}
+  - {at: 47.875853271s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 48.016484515s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 48.637588651s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 49.033150701s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 49.579782869s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 49.805788624s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 50.579693582s, client: typist3, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 50.839165414s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 50.974154322s, client: typist3, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 51.310073292s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 51.801537126s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 52.012989035s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 52.790685194s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 53.265683328s, client: typist3, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 53.415463704s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 53.750478951s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 54.590942971s, client: typist3, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 55.428625369s, client: typist3, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.289s, node: edge-1}]}
+  - {at: 56.134820909s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.241s, node: edge-1}, {after: 9.043s, node: edge-1, always: true}]}
+  - {at: 56.317947841s, client: typist3, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 56.554269507s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 57.262636223s, client: typist3, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 57.600980735s, client: typist3, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 57.73792942s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 58.19966775s, client: typist3, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 58.374139466s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 58.52784401s, client: typist3, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 58.741510745s, client: typist3, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 5.943s, always: true}, {after: 9.43s, node: edge-5}]}
+  - {at: 59.745674182s, client: typist3, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m0.445199965s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 1m1.465807976s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m2.354258398s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 1m2.662379966s, client: typist3, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.622s, node: core-2, always: true}]}
+  - {at: 1m3.061655995s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m4.120286098s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 1m4.358785533s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m4.508088583s, client: typist3, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m4.915185253s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m5.138775108s, client: typist3, node: core-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.765s, always: true}, {after: 9.584s}]}
+  - {at: 1m5.496555837s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m6.066898803s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m6.385603857s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m6.596847718s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 164ms, node: core-3, always: true}]}
+  - {at: 1m7.171937576s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.956s, node: core-2}]}
+  - {at: 1m7.35540722s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m7.515923834s, client: typist3, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m8.039610385s, client: typist3, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m8.191076209s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m8.592846584s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m8.912172067s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m10.07535321s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 692ms}]}
+  - {at: 1m10.216718961s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m10.646230942s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m11.005384423s, client: typist3, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m11.259492605s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m12.077530298s, client: typist3, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m13.331932032s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m13.563283198s, client: typist3, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m13.753251071s, client: typist3, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m14.713623218s, client: typist0, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 8.281s}]}
+  - {at: 1m15.039824549s, client: typist2, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m15.27472056s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.29s, always: true}]}
+  - {at: 1m15.64446858s, client: typist3, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m15.776043648s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m16.169969374s, client: typist3, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m16.373629751s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m16.789578743s, client: typist2, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 8.539s}, {after: 16.279s, always: true}]}
+  - {at: 1m17.452967059s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m17.676536376s, client: typist2, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m17.882728694s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m18.057850826s, client: typist2, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 8.593s, node: edge-5}]}
+  - {at: 1m18.325362688s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m18.489673709s, client: typist3, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.71s, always: true}, {after: 16.264s}]}
+  - {at: 1m18.747862784s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m18.980555218s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m19.693522612s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.358s}]}
+  - {at: 1m20.004797781s, client: typist2, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m20.516261159s, client: typist3, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m21.070584305s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m22.898533716s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m23.395910976s, client: typist3, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m24.090574659s, client: typist3, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m24.422612003s, client: typist2, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m24.842471628s, client: typist2, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m25.536887251s, client: typist2, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m26.012926958s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.444s}]}
+  - {at: 1m26.197905626s, client: typist1, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 5.509s}]}
+  - {at: 1m26.500356266s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+faults:
+  - {at: 0s, for: 1m26.592831575s, slow_disk: {nodes: [edge-1, edge-2, edge-3, edge-4, edge-5], by: 1.11666021s}}
+  - {at: 12.676810135s, for: 17.058269136s, partition: {nodes: [core-2, edge-2, edge-3, edge-4, edge-5], direction: from}}
+  - {at: 20.921896798s, for: 1.015359786s, partition: {nodes: [core-3, edge-5], from: [edge-4]}}
+  - {at: 25.139135711s, for: 2.704522287s, partition: {nodes: [core-1, core-3, edge-2, edge-3, edge-5], from: [edge-3], direction: to}}
+  - {at: 28.843556146s, for: 14.308204424s, wipe: {nodes: [edge-4], ago: 15.530874632s}}
+  - {at: 32.181489173s, for: 107.308339ms, move_link: {nodes: [edge-5], to: [core-3]}}
+  - {at: 37.149368641s, for: 33.215775398s, pause: {nodes: [edge-3]}}
+  - {at: 37.304675993s, for: 35.457389355s, partition: {nodes: [edge-2]}}
+  - {at: 37.486899133s, for: 1.018303053s, revoke: {nodes: [edge-2]}}
+  - {at: 53.496009086s, for: 1.589269168s, flap: {nodes: [core-2, core-3, edge-1, edge-2, edge-3, edge-4, edge-5], up: 1.25658238s, down: 3.807562162s}}
+  - {at: 1m8.381947236s, for: 28.536001595s, partition: {nodes: [core-1, core-2, core-3, edge-3, edge-5], from: [core-1]}}
+  - {at: 1m16.303966509s, for: 42.437089136s, move_link: {nodes: [edge-2], to: [core-3]}}
+  - {at: 1m19.076009313s, for: 24.413079798s, partition: {nodes: [edge-4]}}
+  - {at: 1m22.358284243s, for: 7.050466082s, partition: {nodes: [core-1, core-3, edge-2, edge-3, edge-4], from: [edge-3]}}
+expect: {converge: true}

@@ -1,0 +1,329 @@
+# Written by the simulator.
+drawn: true
+name: ""
+shows: ""
+length: 30.487344863s
+settle: 4m
+required: 0
+messages: true
+whole_spaces: true
+tool_calls: 13
+timing: {}
+nodes:
+  - {core: core-1, drift: -39.5ppm}
+  - {core: core-2, drift: 8.25ppm}
+  - {core: core-3, drift: -40.75ppm}
+  - {edge: edge-1, spaces: ["*"], drift: -24ppm, clock: 11h38m55.794384029s, ntp: true}
+  - {edge: edge-2, drift: 35ppm, ntp: true}
+  - {edge: edge-3, spaces: ["*"], drift: -46.75ppm, ntp: true}
+  - {edge: edge-4, spaces: ["*"], drift: -40ppm, compress: true}
+  - {edge: edge-5, spaces: ["*"], drift: 25.25ppm, ntp: true, compress: true}
+links:
+  default: {delay: 3.029946ms, jitter: 2.787904ms}
+time: {poll: 1.060580633s, servers: [{name: ntp-3, delay: 148.308278ms, jitter: 148.308278ms, conduct: lying, by: 118.74658ms, from: 15.078193027s, for: 1m15.360589775s}, {name: ntp-2, delay: 64.759632ms, jitter: 64.759632ms, loss: 1.2484823973237424%, conduct: lying, by: -88.263136ms, from: 23.788617592s, for: 5.449357738s}, {name: ntp-5, delay: 144.987122ms, jitter: 3.574731ms}, {name: ntp-4, delay: 14.696326ms, jitter: 14.696326ms}, {name: ntp-1, delay: 21.95006ms, jitter: 21.95006ms}]}
+workload: {clients: 4, sessions: 3, every: 338.438292ms, batch: 1, spaces: [default, store-42], roam: 13.288719825042422%, same: 46.734603907642425%, keyed: 18.39259758028048%, if_match: 21.75284093953672%, core: 25.845352118549114%, mix: {open: 0, append: 50, edit: 5, redact: 1, patch: 15, add: 6, insert: 4, remove: 2, erase: 1, read: 12, changes: 1}, ttl: 18.329621263s, nodes: [edge-3]}
+calls:
+  - {at: 66.588649ms, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.526s, node: edge-5}]}
+  - {at: 535.779863ms, client: typist3, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 718.075404ms, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 798.290965ms, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 842.082289ms, client: typist2, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 7.119s, always: true}]}
+  - {at: 1.001229007s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1.047395139s, client: typist2, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 1.130130807s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1.321878919s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1.641152721s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.779s}, {after: 13.584s}]}
+  - {at: 2.032541733s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 2.199525623s, client: typist2, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 2.686526797s, client: typist3, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 2.838620648s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 2.889910467s, client: typist3, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.817s, node: edge-5, always: true}, {after: 11.758s, node: edge-4}]}
+  - {at: 2.890221425s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 2.97120139s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 3.356908548s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 3.507890735s, client: typist3, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 4.553860472s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 4.605331645s, client: typist0, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 261ms}]}
+  - {at: 4.684541321s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 4.710286321s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 4.731372207s, client: typist3, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 4.776332548s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.123317665s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.503770506s, client: typist3, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.636618787s, client: typist0, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 4.699s}, {after: 8.14s, always: true}]}
+  - {at: 6.389213433s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 6.625565379s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 6.702633688s, client: typist3, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 6.785517713s, client: typist0, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 3.339s, node: edge-4}, {after: 6.629s, always: true}]}
+  - {at: 7.410285449s, client: typist2, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 1.068s}]}
+  - {at: 7.446253522s, client: typist3, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 7.670997852s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 8.019324158s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 8.51768847s, client: typist3, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 9.079546979s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 9.61588214s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 9.69822279s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.764s}]}
+  - {at: 9.85653456s, client: typist3, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.715s, node: edge-1}]}
+  - {at: 10.180249757s, client: typist3, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 10.415073371s, client: typist3, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 10.440897965s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 10.461590001s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 663ms, node: edge-3}]}
+  - {at: 10.684579699s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 10.716683831s, client: typist2, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 10.735611106s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 10.962239921s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 11.218447831s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 11.802737718s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 11.804626935s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 12.087786037s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 12.53688015s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 12.918437368s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.969s}, {after: 5.06s}]}
+  - {at: 13.400946972s, client: typist3, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 13.447582137s, client: typist3, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 13.846901369s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 14.18421535s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.143s}, {after: 10.604s, always: true}]}
+  - {at: 14.204124185s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.686s, node: edge-4}, {after: 12.411s}]}
+  - {at: 14.323848384s, client: typist3, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 14.998683369s, client: typist2, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 15.159364696s, client: typist3, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 8.461s, node: edge-2, always: true}]}
+  - {at: 15.28621506s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 15.480523198s, client: typist3, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 1.379s}, {after: 10.118s, always: true}]}
+  - {at: 17.203214812s, client: typist2, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 17.355798613s, client: typist2, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 17.597769399s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.77s, node: edge-3}]}
+  - {at: 17.789639185s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 19.476817303s, client: typist3, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 20.03583339s, client: typist3, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 20.095668134s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 20.388100189s, client: typist3, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 20.669376864s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 21.203954381s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 21.248545116s, client: typist3, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 21.404615804s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 21.753231668s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 21.990207021s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 21.994127194s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 22.172361765s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 22.281990199s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 22.319670927s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 22.373320893s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.724s, node: edge-1}, {after: 12.609s, always: true}]}
+  - {at: 22.419247529s, client: typist2, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 4.286s, node: edge-1, always: true}]}
+  - {at: 22.436437036s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 22.623937981s, client: typist3, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 22.759290727s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 22.997771562s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 23.673113263s, client: typist2, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 530ms, node: edge-3}, {after: 9.441s, always: true}]}
+  - {at: 24.041802028s, client: typist3, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 24.06428438s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.938s, node: edge-2, always: true}, {after: 17.049s}]}
+  - {at: 24.102130957s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 24.178528462s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 24.290294019s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 24.307212785s, client: typist3, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 24.511794911s, client: typist3, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 3.503s, node: edge-5, always: true}, {after: 12.54s}]}
+  - {at: 25.248182299s, client: typist3, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 25.281446722s, client: typist3, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 25.326909602s, client: typist3, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 25.427746788s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 26.229054985s, client: typist3, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 8.236s, node: edge-5}]}
+  - {at: 26.350425814s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.203s, node: edge-4}, {after: 14.857s, node: edge-4}]}
+  - {at: 26.355520663s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.871s, node: edge-3}]}
+  - {at: 26.42489823s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 27.4633577s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 27.575973007s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 27.716527636s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 27.895443719s, client: typist3, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 28.209042387s, client: typist3, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 28.223130329s, client: typist3, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 28.36499046s, client: typist3, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 28.643794436s, client: typist3, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.069s, always: true}, {after: 10.749s, node: edge-1}]}
+  - {at: 28.874995921s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 29.406020216s, client: typist3, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 29.797033459s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 29.917489466s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.008s}]}
+  - {at: 30.067001626s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 30.304928463s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 31.007466205s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 31.373585968s, client: typist3, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 31.375027111s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 31.730520498s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 31.813573408s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 32.139427886s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 32.143145773s, client: typist2, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 2.915s, node: edge-4}]}
+  - {at: 32.252899679s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 32.270535968s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 32.367576907s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 32.367657865s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 2.629s, always: true}, {after: 5.359s}]}
+  - {at: 32.417664749s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 32.512264628s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 32.69109958s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 32.865019398s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 32.947676712s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 33.859503851s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 34.08253456s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 34.368337559s, client: typist3, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 34.615686822s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 34.738764193s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 35.298827785s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 35.708291559s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 35.77947824s, client: typist3, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 3.823s}, {after: 6.711s, node: edge-5}]}
+  - {at: 35.949517258s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 36.08058128s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 36.523675028s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 36.635802972s, client: typist2, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 4.715s}]}
+  - {at: 36.734260304s, client: typist3, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 37.163070363s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 37.562062268s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 37.648221518s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 38.820912473s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 38.970238444s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.189s, node: edge-3, always: true}]}
+  - {at: 39.049005646s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 39.164414408s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 39.275141888s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 39.392352992s, client: typist2, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 6.649s, node: edge-2}]}
+  - {at: 39.912168431s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 39.929769697s, client: typist3, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 41.199763143s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.916s, node: edge-3}]}
+  - {at: 41.519936202s, client: typist3, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 41.614027163s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 41.758830427s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 9.051s}, {after: 14.509s}]}
+  - {at: 42.418008109s, client: typist3, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 42.481329144s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.814s}, {after: 13.084s}]}
+  - {at: 42.507072231s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 618ms, always: true}, {after: 2.477s, always: true}]}
+  - {at: 43.485569849s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 43.702586809s, client: typist3, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 43.732792573s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 44.169232554s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 44.676950353s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 44.895396133s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 45.058441923s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 45.121101264s, client: typist2, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 4.97s, node: edge-1}]}
+  - {at: 45.566107522s, client: typist3, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 45.890055325s, client: typist3, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 45.91978826s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 45.968241169s, client: typist3, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 46.372290688s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 46.763785108s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 47.085556021s, client: typist3, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 47.196196665s, client: typist3, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 3.995s, node: edge-4}, {after: 5.112s, node: edge-1, always: true}]}
+  - {at: 47.691246319s, client: typist3, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 48.143882199s, client: typist3, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 48.6052081s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 3.088s, always: true}, {after: 9.684s, node: edge-5}]}
+  - {at: 49.017220091s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 49.34538952s, client: typist3, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 49.523717767s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 49.935488476s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 50.02700203s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.177s}, {after: 14.005s, node: edge-4, always: true}]}
+  - {at: 50.711685017s, client: typist3, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 51.449083296s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 52.185613518s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 52.295993962s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 52.540536476s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 53.654064773s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 53.732659641s, client: typist3, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 53.947358313s, client: typist3, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 54.510062701s, client: typist2, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 54.713602409s, client: typist3, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 54.738914232s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 55.2577345s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 55.449801209s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 55.820639395s, client: typist3, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 9.074s}, {after: 17.872s, always: true}]}
+  - {at: 55.927037191s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 55.959079997s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 56.223046117s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 56.951606658s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 57.016412628s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 57.156805811s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.101s, node: edge-1, always: true}, {after: 5.158s, always: true}]}
+  - {at: 57.30607021s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 57.359870574s, client: typist3, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 57.415421257s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 57.622764207s, client: typist2, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 5.161s}, {after: 5.749s}]}
+  - {at: 58.198252091s, client: typist3, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 58.489162821s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 59.092500158s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m0.263058829s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m0.353830836s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m0.475690034s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m0.858768103s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m0.919631248s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m1.194092726s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m1.325336769s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m1.793489409s, client: typist3, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m2.190850819s, client: typist3, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m2.909511255s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m2.949384574s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m3.333640533s, client: typist3, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m3.484871639s, client: typist3, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m3.603961202s, client: typist2, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 7.557s}]}
+  - {at: 1m4.084790966s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m4.643690849s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m5.337358396s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m5.371634533s, client: typist3, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m6.570862015s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m6.578452188s, client: typist3, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m6.676072268s, client: typist3, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m6.728646582s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m6.858869492s, client: typist3, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m7.502484652s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m8.043856543s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m8.141574709s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m8.298883823s, client: typist3, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m8.494018635s, client: typist3, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m8.66990133s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m9.024269276s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m9.188915892s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.066s}, {after: 11.031s}]}
+  - {at: 1m9.416945709s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m9.688273617s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m10.040262919s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m10.357359712s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m10.387562329s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m10.411212689s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m10.805119613s, client: typist3, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.113s}, {after: 4.35s}]}
+  - {at: 1m11.345131544s, client: typist3, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m11.962603837s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m12.107652149s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m12.294698604s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m12.300445534s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m12.473206084s, client: typist3, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m12.536453843s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m12.854006793s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m12.936575068s, client: typist2, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 6.721s, always: true}, {after: 11.684s, node: edge-3}]}
+  - {at: 1m13.059326138s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m13.144164235s, client: typist0, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 998ms}, {after: 2.137s}]}
+  - {at: 1m13.204820788s, client: typist3, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m13.391365615s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 842ms}, {after: 5.696s, node: edge-5}]}
+  - {at: 1m14.147006682s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m14.177390895s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m14.275053019s, client: typist3, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m14.713742134s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m14.97527789s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m15.017245071s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 663ms}]}
+  - {at: 1m15.242560861s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m15.433246621s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m16.316996165s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.162s}]}
+  - {at: 1m16.927233126s, client: typist3, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m17.203550819s, client: typist3, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.396s}, {after: 7.623s, node: edge-5, always: true}]}
+  - {at: 1m18.033207097s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m18.059674084s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.056s}, {after: 7.198s}]}
+  - {at: 1m18.472108958s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m18.630537797s, client: typist3, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m18.640163442s, client: typist0, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 715ms}, {after: 9.2s}]}
+  - {at: 1m18.939147377s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m19.658328577s, client: typist0, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 4.441s}, {after: 9.358s}]}
+  - {at: 1m19.736660686s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m19.967556808s, client: typist2, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 1.465s}]}
+  - {at: 1m20.249686245s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m20.545022595s, client: typist3, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.867s}, {after: 5.268s, node: edge-3}]}
+  - {at: 1m20.657282718s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m20.719816978s, client: typist2, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 7.794s, node: edge-2}]}
+  - {at: 1m21.059287525s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m22.032853594s, client: typist3, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m22.113454871s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m22.570525512s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m22.878749423s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m23.37949968s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+faults:
+  - {at: 6.652172928s, for: 241.628345ms, restore: {nodes: [edge-3], ago: 3.177496561s, silent: true, memory: true, no_rtc: true}}
+  - {at: 6.652172928s, for: 10.847998496s, partition: {nodes: [edge-3]}}
+  - {at: 8.652172928s, for: 1s, stream_away: {}}
+  - {at: 9.652172928s, for: 1s, crash: {nodes: [core-1, core-2, core-3]}}
+expect: {converge: true}

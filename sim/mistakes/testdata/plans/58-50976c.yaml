@@ -1,0 +1,626 @@
+# Written by the simulator.
+drawn: true
+name: ""
+shows: ""
+length: 1m54.278376644s
+settle: 4m
+required: 0
+messages: true
+commit_ops: 8
+whole_spaces: true
+tool_calls: 1
+timing: {}
+nodes:
+  - {core: core-1, drift: 34.75ppm}
+  - {core: core-2, drift: 18.25ppm}
+  - {core: core-3, drift: -49.75ppm}
+  - {edge: edge-1, spaces: ["*"], drift: 28.5ppm}
+  - {edge: edge-2, drift: -42.75ppm, clock: -15257h4m39.36703115s, ntp: true}
+  - {edge: edge-3, drift: -0.5ppm}
+  - {edge: edge-4, spaces: ["*"], drift: 10.75ppm, ntp: true}
+  - {edge: edge-5, drift: -27.25ppm, ntp: true}
+links:
+  default: {delay: 123.715076ms, jitter: 120.704489ms}
+time: {poll: 5.568405853s, servers: [{name: ntp-2, delay: 22.019163ms, jitter: 17.646954ms, loss: 12.244460552485642%, conduct: lying, by: 15530h38m39.438774959s, from: 29.576641502s, for: 36.204573639s}, {name: ntp-3, delay: 1.366479ms, jitter: 524.793µs}, {name: ntp-1, delay: 8.110929ms, jitter: 2.937174ms}]}
+workload: {clients: 4, sessions: 7, every: 1.590195694s, batch: 2, roam: 2.2597786751487714%, same: 65.37299107151741%, keyed: 50%, core: 31.10780063473911%, mix: {append: 50, edit: 8, redact: 8, patch: 15, add: 72, insert: 4, remove: 2, move: 3, erase: 5, read: 12, changes: 1}, at_cores: true}
+calls:
+  - {at: 436.789927ms, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 931.188957ms, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.648s}]}
+  - {at: 948.036036ms, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 1.223937072s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.585s, always: true}, {after: 10.777s, node: core-2}]}
+  - {at: 1.512211997s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1.652295964s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1.738618745s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1.783504534s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 2.404856452s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 2.6489585s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 2.744372005s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 2.778205156s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 3.226603624s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 3.465505886s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 3.667911362s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 3.690652453s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 4.451424409s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.477s}, {after: 7.791s}]}
+  - {at: 4.483161481s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.901s}, {after: 14.951s, always: true}]}
+  - {at: 4.541212852s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.662s}, {after: 8.749s}]}
+  - {at: 4.647816977s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.019062562s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.046918091s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.044s, node: edge-1}]}
+  - {at: 5.102675356s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 5.13984907s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 5.829040775s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 6.112123825s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 6.130350548s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 6.832988149s, client: typist0, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 605ms, node: edge-4}, {after: 9.502s}]}
+  - {at: 6.957247566s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 7.167857289s, client: typist0, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 269ms, always: true}]}
+  - {at: 7.192275009s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 7.341429164s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 7.362665904s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 7.436559576s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 7.622612702s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 7.946306393s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 8.304124739s, client: typist0, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 2.792s, always: true}]}
+  - {at: 8.572248793s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 8.903665418s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 8.913880715s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 9.140953318s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 9.159304404s, client: typist0, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 8.805s}, {after: 16.145s, always: true}]}
+  - {at: 9.176808054s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.447s, always: true}, {after: 7.755s, always: true}]}
+  - {at: 9.318767748s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 9.546289235s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 9.645792746s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 9.739436052s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 9.941887124s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 9.988035727s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 10.099764269s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 10.120260506s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 10.133450566s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 10.551578638s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 10.682789426s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 10.872954935s, client: typist0, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 3.132s, always: true}]}
+  - {at: 10.927955169s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 11.256735573s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 11.408370369s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 11.425128472s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 11.437699389s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 11.445993588s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 11.813081697s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 11.872031464s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 12.53715027s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 12.835881102s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 13.350930907s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 13.930455553s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 14.095263341s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 14.361717705s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 14.594177497s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 14.658623104s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 14.786354619s, client: typist1, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 2.178s, always: true}, {after: 5.208s}]}
+  - {at: 14.898018083s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 15.131247928s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 15.459514323s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 15.606774328s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 15.671196539s, client: typist0, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 3.469s}]}
+  - {at: 15.760397414s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.235s}, {after: 9.718s, always: true}]}
+  - {at: 15.877914682s, client: typist1, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 6.095s}]}
+  - {at: 15.987605809s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 16.115744346s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 16.417185898s, client: typist0, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 2.422s}, {after: 8.133s}]}
+  - {at: 16.930135868s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 17.078569532s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 17.457581024s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 17.562018105s, client: typist0, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 2.162s, always: true}]}
+  - {at: 17.940747024s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 18.046927665s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 18.062925799s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 18.189657442s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 18.243803855s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 18.303542736s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 18.404448664s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 18.475934983s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 19.514602514s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 19.519911592s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 19.630617794s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 19.730710297s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 19.955785845s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.969s, always: true}, {after: 11.298s, node: core-3, always: true}]}
+  - {at: 20.03928723s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 20.296430469s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 20.61198641s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 20.827736557s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 20.882480832s, client: typist1, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 8.098s}, {after: 11.517s}]}
+  - {at: 21.217053507s, client: typist1, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 5.765s}]}
+  - {at: 21.235950766s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.233s}, {after: 12.448s}]}
+  - {at: 21.291813879s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 21.314326298s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 21.469342163s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 21.632659887s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 21.670198659s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 21.750948302s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 21.841953938s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 21.971457626s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 22.463572488s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 22.972041071s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 23.229349246s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 23.474863655s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 23.495740458s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 23.565526191s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 24.165605307s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 24.177193062s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.477s}]}
+  - {at: 24.38347774s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 24.527313909s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.304s}, {after: 3.753s}]}
+  - {at: 24.638747511s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 24.688782241s, client: typist0, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 6.96s, always: true}]}
+  - {at: 24.907752835s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 25.404400999s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 25.63806005s, client: typist0, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 8.447s, node: edge-2}, {after: 14.495s}]}
+  - {at: 25.680789398s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 26.259860667s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 26.536927054s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 26.745547925s, client: typist1, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 1.45s}, {after: 2.616s}]}
+  - {at: 27.137390574s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 27.144439308s, client: typist0, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 7.356s, always: true}]}
+  - {at: 27.41249521s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 27.530900891s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.581s, always: true}, {after: 16.322s, node: core-3}]}
+  - {at: 27.766080348s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 28.124815142s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 28.132490778s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 28.188417772s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 28.381248538s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 28.611438968s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 28.665838717s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 28.690544138s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 28.826134768s, client: typist0, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 3.992s, node: edge-4}]}
+  - {at: 28.858745102s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 28.858990692s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 28.89331542s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 29.220771873s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 29.499534317s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.884s, node: edge-1}, {after: 6.912s}]}
+  - {at: 29.833271285s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 30.603262678s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 30.632259421s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 30.753215799s, client: typist1, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 920ms, always: true}, {after: 2.274s, node: edge-3}]}
+  - {at: 30.793566117s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 31.127347062s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 31.238971971s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 31.515059918s, client: typist0, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 8.117s, node: edge-4}, {after: 10.524s}]}
+  - {at: 31.649052348s, client: typist1, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 1.736s, always: true}, {after: 10.511s}]}
+  - {at: 31.944159365s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 32.18721122s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 32.490360034s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.886s}, {after: 14.421s, node: edge-3}]}
+  - {at: 32.623249466s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 32.634987889s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 32.840284997s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 32.965112304s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.67s}, {after: 7.67s, always: true}]}
+  - {at: 32.991544455s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 33.040143904s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 33.448149024s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.12s}]}
+  - {at: 33.751509507s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 33.789830204s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 33.921365343s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 33.971293634s, client: typist1, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 6.106s}, {after: 7.373s, always: true}]}
+  - {at: 34.210539097s, client: typist0, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 8.289s}, {after: 15.962s}]}
+  - {at: 34.316685134s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 34.345523357s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.067s}]}
+  - {at: 34.446443938s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 34.618412503s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 34.695177283s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.785s}, {after: 13.299s}]}
+  - {at: 34.714188818s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 34.945828915s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 35.055420711s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 35.128222362s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 35.140358474s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 35.593318194s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 35.640002159s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 35.688173331s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 36.073457377s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 36.263450896s, client: typist0, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 7.63s, node: core-1, always: true}, {after: 15.716s, node: core-1, always: true}]}
+  - {at: 36.735394434s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 36.976128101s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 36.976969041s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.175s, node: edge-5}]}
+  - {at: 37.011703119s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 37.051984941s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 37.310300989s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 37.495107326s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 37.628110834s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 37.659384263s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 38.333399804s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 38.339811858s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 38.511016978s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 38.580538446s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 38.875886973s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 39.03944424s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 39.217646366s, client: typist0, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 5.104s, node: core-1, always: true}, {after: 6.554s}]}
+  - {at: 39.300977268s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 39.460032182s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 39.87926173s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 40.237929525s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 40.600136379s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 40.60244413s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.437s, node: edge-3}, {after: 13.979s}]}
+  - {at: 40.998194497s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 41.104027608s, client: typist0, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 5.576s, node: edge-5}, {after: 10.537s}]}
+  - {at: 41.408657762s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.124s}, {after: 9.512s}]}
+  - {at: 41.48728985s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 41.883426574s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 42.051296791s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.541s}]}
+  - {at: 42.083845872s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.679s, always: true}]}
+  - {at: 42.10369331s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 42.365569127s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 42.422037934s, client: typist1, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 2.417s, always: true}]}
+  - {at: 42.46960934s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 42.599339655s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 42.988581563s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 43.297730238s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 43.465128887s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 43.597259997s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 44.328163985s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 44.966497552s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 44.986101987s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 46.090218898s, client: typist0, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 4.667s, always: true}]}
+  - {at: 46.111228147s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.269s}]}
+  - {at: 46.133120325s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 46.402341656s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 46.529954327s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 46.739257181s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 47.021381989s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 47.027203456s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.997s}]}
+  - {at: 47.071938996s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 47.130724334s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 47.293683321s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 47.617489s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 47.642736982s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 47.709963159s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 48.394124309s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 48.457954828s, client: typist0, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 9.04s, node: core-2}, {after: 9.409s, node: core-3}]}
+  - {at: 48.464573471s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 48.716118492s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 49.119803607s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 49.326046575s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.762s, always: true}]}
+  - {at: 49.393788534s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 49.743959338s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 50.34111776s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 50.371752006s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 50.423333858s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 50.628728546s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 50.824862323s, client: typist1, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 3.104s, node: edge-3}]}
+  - {at: 51.010454791s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 51.348118667s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 51.355292397s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 51.395967339s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.563s, node: core-2}, {after: 4.802s}]}
+  - {at: 51.568167295s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 51.696817304s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 51.879374196s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 51.963558199s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 52.815658468s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 52.942933626s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 52.966311346s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 53.149948029s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 53.389788712s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.108s}]}
+  - {at: 53.420912592s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 53.561594384s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 53.620308007s, client: typist1, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 4.695s, always: true}]}
+  - {at: 54.128608476s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 54.153869738s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 54.231441383s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 54.617030796s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 54.752239174s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 54.838751393s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 54.853463071s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 55.051047632s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 55.207105207s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 55.251742552s, client: typist1, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 7.951s}]}
+  - {at: 55.256758277s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 55.271189762s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 55.286910942s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 55.568403267s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 55.74394554s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 55.935922909s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 56.125424788s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 56.201334804s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 56.437018648s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 56.496817451s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.404s, node: edge-4}]}
+  - {at: 56.505848259s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 56.741428456s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 57.040904057s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 57.190323891s, client: typist1, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 2.683s, node: core-3}]}
+  - {at: 58.240665126s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 58.744491656s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 58.830302361s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.159s, node: edge-1}, {after: 9.466s}]}
+  - {at: 58.841034188s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.696s, node: core-1}, {after: 5.349s}]}
+  - {at: 58.93012472s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 59.141120392s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 59.226725288s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 59.285344494s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.987s, node: edge-2, always: true}]}
+  - {at: 59.612116337s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 201ms}]}
+  - {at: 59.817090656s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 59.859681014s, client: typist0, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 8.131s}, {after: 12.043s, always: true}]}
+  - {at: 1m0.288098979s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m0.627479786s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m0.73595463s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m0.75893029s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m0.995219378s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m1.126524123s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m1.233929437s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m1.539219119s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m1.549684269s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m1.614444606s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m1.833916391s, client: typist1, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 1.502s}, {after: 7.986s, node: core-2, always: true}]}
+  - {at: 1m1.897023823s, client: typist0, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 5.833s, node: core-2, always: true}]}
+  - {at: 1m2.039271103s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m2.148552237s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m2.476536104s, client: typist0, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 7.664s, node: edge-2}]}
+  - {at: 1m2.62195649s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.754s}]}
+  - {at: 1m2.662582371s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m2.677318545s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m2.694540791s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m2.910682236s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m3.566488196s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m3.784562773s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 1m3.837162328s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 1m3.846384355s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.83s, node: core-2}, {after: 6.741s, node: edge-3, always: true}]}
+  - {at: 1m3.965188857s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m4.19493462s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.97s, always: true}, {after: 15.319s}]}
+  - {at: 1m4.235459135s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m4.485620199s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m4.528329411s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m4.938781361s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m5.490224852s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m5.611251544s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m5.718520936s, client: typist1, node: core-3, text: s0, space: default, keyed: true, retries: [{after: 1.219s, always: true}, {after: 1.589s}]}
+  - {at: 1m5.872042844s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.758s, always: true}, {after: 6.945s, node: edge-4}]}
+  - {at: 1m6.032939144s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m6.043300355s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m6.569088388s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m6.893182804s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m7.067344944s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m7.150925497s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m7.189171944s, client: typist1, node: core-3, text: s0, space: default, keyed: true, retries: [{after: 8.275s, always: true}, {after: 16.155s, node: edge-2}]}
+  - {at: 1m7.260239078s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m7.410100307s, client: typist1, node: core-3, text: s0, space: default, keyed: true, retries: [{after: 3.978s, node: edge-1}, {after: 6.875s}]}
+  - {at: 1m8.136348736s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m8.235487048s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m8.503488528s, client: typist1, node: core-3, text: s0, space: default, keyed: true, retries: [{after: 7.408s, node: core-2}]}
+  - {at: 1m8.6462078s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m8.733355893s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m8.933195741s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m9.157487297s, client: typist0, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 4.011s}, {after: 8.385s}]}
+  - {at: 1m9.411502294s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m9.470764878s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m9.48709118s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m9.89860148s, client: typist0, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 5.925s, node: core-2}, {after: 7.214s}]}
+  - {at: 1m9.928861612s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m10.655760613s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m10.692691722s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m10.704138362s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m10.971742639s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 2.575s, always: true}]}
+  - {at: 1m11.319619138s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m11.482690447s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m11.57058192s, client: typist1, node: core-3, text: s0, space: default, keyed: true, retries: [{after: 8.751s, node: core-3}, {after: 14.847s, always: true}]}
+  - {at: 1m11.896294585s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m11.956580041s, client: typist1, node: core-3, text: s0, space: default, keyed: true, retries: [{after: 7.004s}, {after: 13.203s, always: true}]}
+  - {at: 1m12.157931123s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 8.144s}]}
+  - {at: 1m12.2519175s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m12.539139875s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m12.609841461s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m12.76531616s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m12.822618385s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 8.638s, node: edge-3}]}
+  - {at: 1m13.343683164s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 1.884s}, {after: 10.754s}]}
+  - {at: 1m13.352639271s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m13.361912934s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m13.400524691s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m13.488339665s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m13.495707917s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m13.777999819s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 5.851s}, {after: 8.31s}]}
+  - {at: 1m13.935864276s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m14.112224248s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m14.351818279s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m14.452329438s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m14.777725327s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m14.855307501s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m14.925058013s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m14.932883097s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m15.034737114s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m15.333278724s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m15.680108362s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m16.043001053s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.059s, node: edge-3, always: true}, {after: 9.526s, always: true}]}
+  - {at: 1m16.114364889s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m16.170879745s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.832s}, {after: 8.309s}]}
+  - {at: 1m16.338703571s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m16.645735319s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m17.156393624s, client: typist0, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 7.726s}]}
+  - {at: 1m17.444161681s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m17.545762191s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m17.874204149s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.639s}]}
+  - {at: 1m18.098580133s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m18.12970583s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m18.175557502s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m18.268858151s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m18.504413396s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m18.509175484s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m18.702669172s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m18.86565916s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m19.00637026s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m19.322418311s, client: typist1, node: core-3, text: s0, space: default, keyed: true, retries: [{after: 5.15s}, {after: 7.278s}]}
+  - {at: 1m19.584994092s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m19.654691095s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m19.764403485s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m19.920625095s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m20.041921379s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m20.050614131s, client: typist0, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 4.387s}, {after: 7.904s}]}
+  - {at: 1m20.130459085s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m20.247916139s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 844ms}]}
+  - {at: 1m20.632946043s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.661s, node: edge-1}, {after: 16.23s}]}
+  - {at: 1m20.704816062s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m20.880126859s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m20.915531748s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.597s, node: edge-5}]}
+  - {at: 1m20.947049833s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m20.963195756s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m21.017559949s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m21.067966771s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m21.083628932s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m21.153078723s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m21.446794512s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m21.944740254s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m22.117437448s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m22.5492346s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m22.620267098s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m22.662822832s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m23.080454524s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m23.099420684s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m23.342820766s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m23.537179447s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m23.570953252s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 3.843s}]}
+  - {at: 1m23.822582492s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 5.281s, always: true}]}
+  - {at: 1m23.967977153s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m24.127998841s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m24.198430325s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m24.581675731s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m24.943010173s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m25.506351277s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m26.054257849s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 3.403s}]}
+  - {at: 1m26.063974884s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m26.334582614s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m26.473310726s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.871s, node: edge-2}]}
+  - {at: 1m26.894339847s, client: typist1, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 4.923s, always: true}]}
+  - {at: 1m27.315173168s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m27.552439252s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 3.101s, always: true}, {after: 9.076s, node: edge-1}]}
+  - {at: 1m27.619674578s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m27.632101791s, client: typist1, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 6.023s}]}
+  - {at: 1m27.79145343s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m27.856495148s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m28.019233141s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m28.402618986s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m28.480136034s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m29.071502591s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m29.268394199s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m29.373806992s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 8.145s, node: edge-1}, {after: 8.908s}]}
+  - {at: 1m29.478223821s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m29.49360874s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.45s}, {after: 12.711s}]}
+  - {at: 1m29.895402179s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 2.462s}]}
+  - {at: 1m29.913636847s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m30.227387071s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m30.409107017s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m30.538910409s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 2.085s}, {after: 6.443s, node: core-3}]}
+  - {at: 1m31.049806022s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m31.813552573s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m32.054631628s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.485s}]}
+  - {at: 1m32.311279188s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m32.378970439s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.368s, node: edge-5}]}
+  - {at: 1m32.727249874s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m32.860547934s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m33.318743812s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 1.972s}]}
+  - {at: 1m33.439009907s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m33.495970481s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m33.529679127s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m33.768897226s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 2.538s, node: edge-4}, {after: 5.378s, always: true}]}
+  - {at: 1m34.418828451s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m34.69918962s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.305s, node: edge-3}, {after: 10.371s}]}
+  - {at: 1m34.866849653s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.801s}]}
+  - {at: 1m34.925548787s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m35.374833298s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 4.61s}]}
+  - {at: 1m35.595993679s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m36.041874679s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m36.045600673s, client: typist1, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 1.494s, always: true}]}
+  - {at: 1m36.046186914s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m36.123143067s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m36.415689656s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 8.275s}]}
+  - {at: 1m36.900500249s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m36.970758075s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m37.17018599s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.889s}]}
+  - {at: 1m37.421192672s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m37.626729135s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m37.859888565s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 5.114s, node: core-3}]}
+  - {at: 1m38.403896268s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m38.440242133s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m38.507002288s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m38.929159328s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m39.176228178s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m39.988014353s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 6.2s, always: true}, {after: 13.006s}]}
+  - {at: 1m40.506691743s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m40.619387035s, client: typist1, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 8.819s}]}
+  - {at: 1m40.70799148s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m41.061553412s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m41.086947395s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 5.259s, node: core-3, always: true}]}
+  - {at: 1m41.190559387s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.246s}]}
+  - {at: 1m41.191273163s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m41.244905812s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 6.057s, node: edge-2}]}
+  - {at: 1m41.982167983s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m42.058040978s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m42.141901164s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m42.221078465s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m42.328265865s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m42.378707964s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.12s, node: edge-3}]}
+  - {at: 1m42.530799312s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m42.535736173s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m42.84834596s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.933s, node: edge-1, always: true}]}
+  - {at: 1m43.076080203s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m43.086403446s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m43.136530932s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m43.258710637s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m43.596860285s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m43.951360849s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m44.106548794s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.831s, always: true}, {after: 15.846s}]}
+  - {at: 1m44.106793004s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m44.183329861s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m44.283324321s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m44.333691556s, client: typist0, node: core-3, text: s0, space: default, keyed: true, retries: [{after: 2.263s}, {after: 7.958s, always: true}]}
+  - {at: 1m44.60090908s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m44.605794873s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.951s}, {after: 8.789s, always: true}]}
+  - {at: 1m44.611504645s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m45.019083647s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m45.030747433s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m45.040012151s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m45.100172816s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m45.79937635s, client: typist0, node: core-3, text: s0, space: default, keyed: true, retries: [{after: 4.916s}]}
+  - {at: 1m45.874731682s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m46.075330349s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m46.200388592s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m46.294353547s, client: typist1, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 2.945s}]}
+  - {at: 1m46.651233541s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m46.850532941s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m47.150627823s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 472ms}]}
+  - {at: 1m47.65315697s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m47.706845595s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m48.180515985s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m48.183491244s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m48.246510918s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m48.654915463s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m48.784775192s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m48.956933005s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m49.226738299s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.385s, always: true}]}
+  - {at: 1m49.637747468s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m49.641471047s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m49.77988146s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m49.783004057s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m50.236763963s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m50.259091987s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m50.64115805s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m50.824915384s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m51.005652244s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 1m51.139884171s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m51.214026463s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 154ms, always: true}, {after: 7.978s}]}
+  - {at: 1m51.300471327s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m51.385892247s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m51.406691779s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m51.449552129s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m51.818085645s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m51.831109752s, client: typist0, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 1.08s}]}
+  - {at: 1m51.962405719s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m52.818119198s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m53.006553689s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m53.106629034s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.088s}]}
+  - {at: 1m53.350718593s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m53.38455894s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m53.417650312s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m53.485014412s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m53.922348424s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m53.948424277s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+faults:
+  - {at: 14.673175009s, for: 6.089139657s, partition: {nodes: [core-1], direction: from}}
+  - {at: 22.977092327s, for: 2.085147977s, partition: {nodes: [core-1, core-2, edge-3, edge-4]}}
+  - {at: 40.277085596s, for: 22.804109885s, clock_step: {nodes: [core-1], by: 898.638614ms}}
+  - {at: 1m10.687418769s, for: 3.535899304s, lose_synced: {nodes: [core-1], ago: 1.347042031s}}
+  - {at: 1m20.502268761s, for: 49.563418861s, crash: {nodes: [edge-3]}}
+  - {at: 1m30.626493102s, for: 15.63846495s, clock_step: {nodes: [core-3], by: 6h58m54.709481659s}}
+  - {at: 1m32.834027617s, for: 14.058978927s, clock_drift: {nodes: [core-1], ppm: 96ppm}}
+  - {at: 1m40.831018021s, for: 18.124187814s, partition: {nodes: [core-1, core-3, edge-2, edge-3, edge-5]}}
+expect: {converge: true}

@@ -1,0 +1,277 @@
+# Written by the simulator.
+drawn: true
+name: ""
+shows: ""
+length: 1m15.291539755s
+settle: 4m
+required: 0
+messages: false
+window: 1
+pack_frames: true
+whole_spaces: true
+timing: {}
+nodes:
+  - {core: core-1, drift: 11.75ppm}
+  - {core: core-2, drift: -16ppm}
+  - {core: core-3, drift: -31ppm}
+  - {edge: edge-1, drift: -7.75ppm, compress: true}
+  - {edge: edge-2, drift: -35.5ppm, clock: -24m6.259472135s}
+  - {edge: edge-3, spaces: ["*"], drift: -36.25ppm, join: 25.269666293s}
+  - {edge: edge-4, spaces: ["*"], drift: 46.75ppm, clock: 4h11m19.826071233s, ntp: true}
+  - {edge: edge-5, spaces: ["*"], drift: -43.25ppm, clock: 5331h53m6.892405426s, ntp: true}
+links:
+  default: {delay: 32.895737ms, jitter: 6.710881ms, burst: {enter: 1.8390685270422997%, leave: 13.55848581504948%, bad: 78.50207503880187%, good: 0%}}
+time: {poll: 1.029131543s, servers: [{name: ntp-1, delay: 1.410914ms, jitter: 975.456µs, conduct: lying, by: 225.552447ms, from: 1.567542418s, for: 1m7.40693284s}, {name: ntp-5, delay: 2.204005ms, jitter: 897.563µs, conduct: lying, by: 225.552447ms, from: 8.257813652s, for: 1m4.571618567s}, {name: ntp-4, delay: 38.341634ms, jitter: 35.679599ms}, {name: ntp-3, delay: 6.30231ms, jitter: 2.596256ms}, {name: ntp-2, delay: 87.687992ms, jitter: 79.673994ms}]}
+workload: {clients: 5, sessions: 5, every: 1.804061762s, batch: 1, roam: 27.605841631025824%, same: 31.536238132078653%, keyed: 40.501576640442405%, core: 8.077285579145316%, mix: {append: 50, edit: 5, redact: 1, patch: 15, add: 6, insert: 4, remove: 0, move: 3, erase: 1, read: 12, changes: 1}, at_cores: true}
+calls:
+  - {at: 595.689795ms, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 691.199722ms, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 899.900607ms, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 1.13114391s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 1.249608147s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 1.646722618s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1.825192223s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 2.19947899s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 2.324575426s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 4.27318956s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 5.024394043s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 5.091664742s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.24837496s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 5.496173824s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.681411919s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.698240625s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.703120604s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.975303421s, client: typist0, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 8.784s, node: core-1, always: true}, {after: 14.717s, node: core-2}]}
+  - {at: 6.662303735s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 7.087401904s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 7.389547191s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 7.609608867s, client: typist0, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 3.546s, node: edge-4}, {after: 5.074s, always: true}]}
+  - {at: 8.002409319s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 8.039512969s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 8.296741671s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.628s}, {after: 3.08s}]}
+  - {at: 8.511153492s, client: typist1, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 3.722s}, {after: 6.532s}]}
+  - {at: 8.598335756s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 8.853810724s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 9.512564492s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 9.625442173s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.908s, always: true}, {after: 15.474s, always: true}]}
+  - {at: 9.680609169s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 10.020940932s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.715s, node: core-2}, {after: 14.892s, always: true}]}
+  - {at: 10.136036904s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.997s, node: edge-5, always: true}]}
+  - {at: 10.468090037s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 4.262s, node: edge-2}, {after: 8.07s}]}
+  - {at: 11.110637838s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 11.405776067s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 12.171246699s, client: typist1, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 1.741s}, {after: 8.41s}]}
+  - {at: 12.387707914s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 12.535952771s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 1.405s}, {after: 2.546s}]}
+  - {at: 12.780062412s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 12.799152451s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 13.357441373s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 13.641199524s, client: typist1, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 3.768s}, {after: 8.509s}]}
+  - {at: 13.664327192s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 5.046s}]}
+  - {at: 13.684746591s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.581s}, {after: 10.735s, node: edge-5}]}
+  - {at: 14.045073279s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 14.209674501s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 14.540568119s, client: typist0, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 8.613s}]}
+  - {at: 14.557727139s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 836ms}]}
+  - {at: 14.711193005s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 14.874959199s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 14.962008153s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 14.970903543s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 15.104492535s, client: typist0, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 3.191s, node: edge-4}, {after: 11.999s}]}
+  - {at: 15.161053968s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 15.166046186s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 15.496658542s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 16.013982661s, client: typist1, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 8.888s}, {after: 12.111s, always: true}]}
+  - {at: 16.023753446s, client: typist0, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 1.371s, node: edge-5, always: true}, {after: 1.509s, always: true}]}
+  - {at: 16.490357642s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 16.554693786s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 16.682946631s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 16.724659859s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 17.398086387s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.515s}]}
+  - {at: 17.72066798s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 18.358772561s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.992s}, {after: 12.086s}]}
+  - {at: 18.379737346s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 18.602006193s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 18.741571671s, client: typist0, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 6.307s}]}
+  - {at: 18.868623623s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 18.895104783s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 18.914956731s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 19.086655122s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 19.091702288s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 19.399862901s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 19.924350573s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 20.401008214s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 21.160388009s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 21.383187866s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.457s}]}
+  - {at: 22.415567914s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.277s}]}
+  - {at: 22.878863972s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 23.322933985s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 25.133009315s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 25.621540858s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.362s, node: edge-4}, {after: 3.113s, node: core-3}]}
+  - {at: 26.367107812s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 28.566764907s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.592s}, {after: 3.917s, node: edge-2, always: true}]}
+  - {at: 29.395292785s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 29.457087647s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 29.50105613s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.733s}]}
+  - {at: 30.098699902s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 30.628705637s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 31.159884163s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.021s, node: edge-4}, {after: 6.289s}]}
+  - {at: 32.261956773s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 32.344751833s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 32.403316706s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 32.47431603s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.514s, always: true}, {after: 9.801s}]}
+  - {at: 32.557536831s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.818s}, {after: 17.719s}]}
+  - {at: 32.654046593s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 33.330619346s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 34.119707527s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 34.197963821s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 34.241744768s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 34.368186505s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 34.424015395s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 34.501336105s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 34.943434781s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 35.074222626s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 35.148018363s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 35.698611892s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 36.03164212s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.743s, always: true}, {after: 10.361s, always: true}]}
+  - {at: 36.36908304s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 36.993981675s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 37.254255527s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 37.287285482s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 37.566878931s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 38.186009362s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 9.023s}]}
+  - {at: 38.431163817s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 38.675075898s, client: typist0, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 3.547s}]}
+  - {at: 38.943054006s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 39.036467405s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 39.065990133s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.387s}, {after: 12.093s, node: core-1, always: true}]}
+  - {at: 39.281043854s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 39.374556063s, client: typist0, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 7.013s, node: core-2}, {after: 14.192s}]}
+  - {at: 39.651788561s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.846s, node: core-3}]}
+  - {at: 39.911374561s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 40.286130508s, client: typist1, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 938ms}, {after: 8.052s}]}
+  - {at: 40.497110508s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 40.603248565s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 40.928832754s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 41.047144532s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 41.115381113s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 41.191401623s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 41.242154996s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 41.626847713s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 9s}, {after: 14.002s}]}
+  - {at: 42.651423361s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 42.934493105s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 43.473145639s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 43.67719005s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 43.742929633s, client: typist1, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 924ms, node: edge-1}]}
+  - {at: 43.7936392s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 43.806259152s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 43.834296772s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 44.420185191s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 45.512384067s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.429s}, {after: 12.044s, node: core-1}]}
+  - {at: 46.147627172s, client: typist1, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 8.963s, node: edge-5}, {after: 11.532s}]}
+  - {at: 46.504041413s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 47.429118428s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 47.535148528s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.598s}, {after: 7.199s}]}
+  - {at: 48.002904742s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 48.052168171s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 48.585464523s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 48.606804141s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 49.201409338s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 49.219021934s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 49.434197834s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.972s}]}
+  - {at: 50.299490306s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 50.711683077s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.583s, node: edge-1, always: true}]}
+  - {at: 50.913160331s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 50.918154087s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 51.135661537s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 51.198529393s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 51.260238972s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 51.47921542s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 52.351236775s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 52.457582353s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 52.980230103s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 53.114526197s, client: typist0, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 6.987s, node: core-1, always: true}, {after: 11.987s, always: true}]}
+  - {at: 53.614923121s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.473s, always: true}, {after: 6.239s, always: true}]}
+  - {at: 53.885503196s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 54.35643809s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 54.662449693s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 54.860128565s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 54.923345507s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 55.195053583s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 55.267257878s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 55.713411142s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.352s}]}
+  - {at: 56.00995061s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 56.077857946s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 56.397199859s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 56.449112431s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 56.686568705s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 56.828588772s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.169s, node: edge-2}]}
+  - {at: 57.817260199s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 58.357753116s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 58.519105854s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 58.698753008s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 58.73882671s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.795s, always: true}]}
+  - {at: 58.759673461s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 59.327550736s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 59.479055132s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 59.570090135s, client: typist0, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 8.627s, node: edge-4, always: true}, {after: 15.377s, node: core-3}]}
+  - {at: 1m0.974506507s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m2.036672546s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m2.385039408s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m2.906186592s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m2.965192444s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.587s}]}
+  - {at: 1m3.252734781s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.65s}]}
+  - {at: 1m3.389295357s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m3.411383359s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m3.854270873s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m5.103373406s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m5.136876228s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m5.275585785s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m5.33128535s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m5.4044549s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m5.618707876s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 437ms}]}
+  - {at: 1m6.305218225s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m7.291046664s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m7.910970665s, client: typist1, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 8.662s}, {after: 10.797s}]}
+  - {at: 1m7.971753957s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m8.965478668s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m9.301459744s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m9.486989727s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m9.547715744s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m9.784938184s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m9.884999782s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m9.900154564s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m10.442372287s, client: typist1, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 8.98s}]}
+  - {at: 1m10.561432302s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m10.684137722s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m10.742028728s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m11.099007487s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.659s}]}
+  - {at: 1m11.667064918s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.783s, node: core-3, always: true}]}
+  - {at: 1m12.030812752s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 1m12.186512119s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m12.329182898s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m12.400607426s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m12.989099498s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m13.167489053s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m13.316382837s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 1m13.806723933s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m14.215503121s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m15.17620207s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+faults:
+  - {at: 1.753020667s, for: 8.324905881s, slow_disk: {nodes: [core-3], by: 341.304153ms}}
+  - {at: 14.659055951s, for: 4.180361315s, disk_reserve: {nodes: [edge-1]}}
+  - {at: 28.417237358s, for: 12.01030964s, crash: {nodes: [edge-4]}}
+  - {at: 32.780846064s, for: 2.906598933s, lose_synced: {nodes: [edge-1], ago: 14.579513878s, silent: true}}
+  - {at: 36.353588057s, for: 11.328642325s, fsync_error: {nodes: [core-3]}}
+  - {at: 51.189214933s, for: 34.566387425s, fsync_error: {nodes: [core-1]}}
+  - {at: 53.305932999s, for: 470.939152ms, crash: {nodes: [core-3]}}
+  - {at: 54.607609677s, for: 1.78956327s, wipe_streams: {nodes: [core-3], ago: 1.95455888s}}
+  - {at: 56.403577873s, for: 5.50738812s, slow_disk: {nodes: [edge-2], by: 64.879323ms}}
+  - {at: 57.27613835s, for: 1.089088585s, crash: {nodes: [core-1, core-2, core-3]}}
+  - {at: 1m0.920908377s, for: 33.168097493s, disk_full: {nodes: [edge-4]}}
+  - {at: 1m2.61492017s, for: 333.468049ms, slow_disk: {nodes: [edge-1], by: 2.725931622s}}
+  - {at: 1m6.380473613s, for: 28.361790967s, fsync_error: {nodes: [edge-3]}}
+  - {at: 1m11.31700347s, for: 9.413064732s, disk_full: {nodes: [core-3]}}
+  - {at: 1m13.534792936s, for: 2.622993048s, disk_full: {nodes: [core-1]}}
+  - {at: 1m14.687385708s, for: 17.330686083s, clog: {nodes: [core-3], from: [core-1], direction: from}}
+expect: {converge: true}

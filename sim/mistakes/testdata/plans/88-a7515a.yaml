@@ -1,0 +1,758 @@
+# Written by the simulator.
+drawn: true
+name: ""
+shows: ""
+length: 1m24.382454725s
+settle: 4m
+required: 0
+messages: true
+window: 1
+whole_spaces: true
+history: 1.89006466s
+timing: {}
+nodes:
+  - {core: core-1, drift: -13.5ppm}
+  - {core: core-2, drift: -30ppm}
+  - {core: core-3, drift: -42.5ppm}
+  - {edge: edge-1, spaces: ["*"], drift: -29ppm, ntp: true, join: 43.960692453s}
+  - {edge: edge-2, spaces: ["*"], drift: 24.75ppm, ntp: true, join: 36.829250183s, compress: true}
+  - {edge: edge-3, drift: -16ppm, ntp: true, compress: true}
+  - {edge: edge-4, drift: 35.5ppm, ntp: true, join: 30.606781061s}
+  - {edge: edge-5, spaces: ["*"], drift: -10.75ppm, ntp: true}
+links:
+  default: {delay: 75.92913ms, jitter: 75.609691ms, loss: 9.483182304785061%, duplicate: 3.353417547966131%, reorder: 4.672335661390419%, corrupt: 1.8096800729003198%}
+time: {poll: 1.203140793s, servers: [{name: ntp-1, delay: 16.161217ms, jitter: 1.55377ms, conduct: mute, from: 17.370580085s, for: 11.12037604s}, {name: ntp-5, delay: 42.191096ms, jitter: 40.406867ms, loss: 11.28309468518816%, conduct: lying, by: 30.300043ms, from: 17.231933133s, for: 3.288696007s}, {name: ntp-2, delay: 11.97042ms, jitter: 2.827783ms}, {name: ntp-3, delay: 17.258123ms, jitter: 13.755762ms, conduct: mute, from: 19.319864238s, for: 43.907840799s}, {name: ntp-4, delay: 125.732821ms, jitter: 12.949929ms, conduct: lying, by: -6.229337ms}]}
+workload: {clients: 4, sessions: 4, every: 2.143120521s, batch: 2, roam: 15.80607952055169%, same: 65.44356180238294%, keyed: 54.72397297771214%, core: 1.6141809307285093%, mix: {append: 50, edit: 5, redact: 1, patch: 15, add: 6, insert: 4, remove: 2, read: 12}, at_cores: true}
+calls:
+  - {at: 735.425818ms, client: typist0, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 213ms}]}
+  - {at: 763.620613ms, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 934.546573ms, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1.059835602s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 1.128122791s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 1.20771062s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 1.359463787s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1.45143319s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 1.486588421s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1.7897101s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 1.849018013s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1.952812936s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1.978463745s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 2.434804208s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 2.958022275s, client: typist0, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 2.599s}, {after: 5.045s, node: edge-1, always: true}]}
+  - {at: 3.013571549s, client: typist0, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 8.212s, always: true}, {after: 14.785s, node: edge-4}]}
+  - {at: 3.075140678s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 3.120056165s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 3.629306132s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.794s}, {after: 11.084s}]}
+  - {at: 3.820569551s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 3.828334357s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 3.995117957s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 4.067059542s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 4.419543636s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 4.723224358s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 4.77154055s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 5.032184886s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 5.051955492s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 5.194722625s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 5.210763533s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.221417347s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 5.287724725s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.415s, always: true}]}
+  - {at: 5.314949928s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.437240651s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 5.459560776s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.577550517s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 5.597037327s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.639231422s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 9.099s, node: edge-5}]}
+  - {at: 5.983277503s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 6.17203031s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 521ms, node: edge-5}, {after: 1.158s, node: core-1, always: true}]}
+  - {at: 6.239061642s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 6.389860022s, client: typist0, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 7.282s}]}
+  - {at: 6.677380753s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 6.704334847s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 6.911063275s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 7.396011948s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 7.454272283s, client: typist0, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 7.502s, node: core-2}]}
+  - {at: 7.459447197s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 7.470912732s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 7.509239302s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 7.660036842s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 7.664798006s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.218s}, {after: 13.612s, node: edge-2}]}
+  - {at: 7.711339741s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 7.773723173s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 8.000856856s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 8.01724853s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 8.073895206s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 8.261199873s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 8.390276287s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 8.411855252s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 8.439428039s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.857s, always: true}]}
+  - {at: 8.571737197s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.14s}, {after: 8.283s}]}
+  - {at: 8.606203569s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 9.058s, node: edge-3}, {after: 13.978s, always: true}]}
+  - {at: 8.651582651s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 8.913428201s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 9.002650417s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.402s, node: edge-3}, {after: 8.177s}]}
+  - {at: 9.276565121s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 9.442783177s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 9.519291216s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 9.526297128s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 9.838801764s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 9.954247265s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 10.00374199s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 10.004018654s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 10.062832341s, client: typist1, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 4.995s}]}
+  - {at: 10.423266904s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 10.480678817s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.405s}]}
+  - {at: 10.503031441s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.589s}, {after: 10.862s, always: true}]}
+  - {at: 10.736971555s, client: typist1, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 5.531s}]}
+  - {at: 10.768616307s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 10.834993397s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 10.878154724s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 10.965545853s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 11.007814666s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 11.074835358s, client: typist0, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 7.932s, node: edge-4, always: true}, {after: 9.089s}]}
+  - {at: 11.111168298s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 11.132566492s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 11.375621146s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 11.645343353s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 11.664808031s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 11.679236452s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 11.730742644s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 11.788076852s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 11.834319981s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 12.010187632s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 12.249672394s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 12.273955403s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 12.318750542s, client: typist0, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 200ms}, {after: 6.611s, node: edge-5, always: true}]}
+  - {at: 12.327235976s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 12.43054057s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 13.049966147s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.269s}]}
+  - {at: 13.069816355s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 13.132771817s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 13.179352212s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 13.275481579s, client: typist1, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 2.986s, always: true}, {after: 7.948s, always: true}]}
+  - {at: 13.866434841s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 13.965147857s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.62s, node: core-2}]}
+  - {at: 14.178231095s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 14.202631898s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 14.318286861s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 14.345981284s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 14.454531009s, client: typist0, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 5.969s}]}
+  - {at: 14.465027221s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 14.509234134s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 14.541921176s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 14.69078488s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 14.719048481s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 14.789812566s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 15.195813729s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 15.748672106s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 16.022875748s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.512s}, {after: 10.337s, node: edge-2}]}
+  - {at: 16.153687577s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 16.200371934s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 16.333218091s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 16.484828464s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 16.685770038s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 16.748620155s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 16.755366735s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 16.788671146s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 16.937328244s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 17.255405961s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 17.379785987s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 17.432354259s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 17.443972796s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 17.605398194s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 17.986792688s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 19.317532005s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 19.415774962s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.326s}]}
+  - {at: 19.430210565s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.682s, node: edge-4}, {after: 9.962s}]}
+  - {at: 19.5669144s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 19.5925917s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 19.833365927s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 19.869173679s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 20.01398768s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 20.036827016s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.528s, always: true}, {after: 5.432s, node: core-1}]}
+  - {at: 20.076189123s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 20.19619193s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 20.312825917s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 20.340234375s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 20.460686606s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 20.667618073s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.211s}, {after: 6.412s, node: edge-4}]}
+  - {at: 20.707809432s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 20.934184884s, client: typist1, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 7.551s}]}
+  - {at: 20.980842392s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 21.060684568s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 21.15877753s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 21.161303628s, client: typist1, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 6.171s}]}
+  - {at: 21.249384625s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 21.255035232s, client: typist0, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 7.766s, node: edge-5, always: true}]}
+  - {at: 21.29473678s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 21.314226881s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 21.346625729s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.294s, node: edge-3}]}
+  - {at: 21.46667855s, client: typist0, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 6.772s, node: edge-4}, {after: 10.828s}]}
+  - {at: 21.543311778s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 21.596540762s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 21.609883s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 21.710419269s, client: typist0, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 1.594s, node: core-2}]}
+  - {at: 21.798643276s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 21.825768331s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 21.859998311s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 22.023606295s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 22.228063985s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 22.575689151s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 22.580382913s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 22.585187252s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 22.789600059s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 22.833019115s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 22.83697856s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 23.16163298s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 23.302808687s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 23.488796086s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.022s}]}
+  - {at: 23.657775272s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 23.683681143s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 23.768891103s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 23.982452959s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 24.056542502s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 24.092966682s, client: typist1, node: core-3, text: s0, space: default, keyed: true, retries: [{after: 4.889s}]}
+  - {at: 24.695941873s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 24.703692122s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 24.804207191s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 24.820199188s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 24.879351349s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 24.945713303s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 25.040836531s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 25.074902416s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 25.264547439s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 25.386118356s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 25.431017979s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 246ms, node: edge-5}]}
+  - {at: 25.536339534s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 25.637860507s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 25.647453625s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 25.809121774s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 25.816307376s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 25.843048332s, client: typist0, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 2.799s, node: edge-5}]}
+  - {at: 25.909332868s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.864s, node: core-3}, {after: 10.867s, node: core-3, always: true}]}
+  - {at: 25.929558877s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.036s, always: true}]}
+  - {at: 26.053805857s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 26.166996465s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 26.215201201s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 26.277132167s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 26.5440177s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 26.70374349s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 26.804432722s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 26.811322464s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.701s}, {after: 9.112s}]}
+  - {at: 27.183389393s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 27.217791299s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.552s}]}
+  - {at: 27.300975411s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 27.361859587s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 27.402760504s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 27.444681125s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 27.462414484s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 27.47443063s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 27.664985283s, client: typist0, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 4.546s}, {after: 10.978s}]}
+  - {at: 27.784996147s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 28.051717694s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 28.245969283s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 28.26853286s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 28.462012544s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 28.476648067s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 28.530638145s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 28.619542766s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 28.695243136s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 28.761201505s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 28.772308004s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 29.091751446s, client: typist1, node: core-3, text: s0, space: default, keyed: true, retries: [{after: 3.339s}]}
+  - {at: 29.198119511s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 29.268568561s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 29.398893482s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 29.660074443s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 29.674158698s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.455s}, {after: 14.016s, node: core-3}]}
+  - {at: 29.70599457s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 29.762576834s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 29.791135867s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 29.923383756s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 30.125546337s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 30.134841882s, client: typist0, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 4.948s, always: true}, {after: 9.92s, node: edge-2, always: true}]}
+  - {at: 30.192105246s, client: typist1, node: core-3, text: s0, space: default, keyed: true, retries: [{after: 7.723s, node: core-3}]}
+  - {at: 30.240978957s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 30.377045354s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.785s, node: core-1, always: true}, {after: 13.775s}]}
+  - {at: 30.405412618s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.918s, node: core-1, always: true}]}
+  - {at: 30.509499539s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 30.535856872s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 30.61365811s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 30.755317006s, client: typist1, node: core-3, text: s0, space: default, keyed: true, retries: [{after: 2.032s}, {after: 9.913s}]}
+  - {at: 30.902778584s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.577s}, {after: 10.346s}]}
+  - {at: 30.945590513s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.082s}]}
+  - {at: 31.063514565s, client: typist1, node: core-3, text: s0, space: default, keyed: true, retries: [{after: 8.515s}, {after: 10.122s, always: true}]}
+  - {at: 31.349092388s, client: typist1, node: core-3, text: s0, space: default, keyed: true, retries: [{after: 8.699s, node: edge-4}]}
+  - {at: 31.35919084s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 31.479112555s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 31.497988978s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 31.550454998s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 31.558855924s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.804s, node: core-1}]}
+  - {at: 31.560541573s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.094s}, {after: 6.899s}]}
+  - {at: 31.645059361s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 31.655535624s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 31.730220816s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 31.846640326s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 31.987984549s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 32.027171958s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 32.093474276s, client: typist1, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 5.519s, always: true}, {after: 8.321s, node: core-2}]}
+  - {at: 32.265843583s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 32.330377909s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 32.423818657s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 32.493606496s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 32.559610524s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 32.560769234s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 32.628184531s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 32.69637733s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 32.910033835s, client: typist0, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 8.024s}, {after: 10.127s}]}
+  - {at: 32.919298981s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 33.007791018s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 33.057905833s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 33.094396208s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.372s, node: edge-5}, {after: 8.66s}]}
+  - {at: 33.139320901s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 33.142929639s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 33.215621568s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 581ms}]}
+  - {at: 33.332264035s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 33.349765012s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 33.385198357s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 33.464053265s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 33.506695272s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 33.533079946s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 33.888093494s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 33.925415322s, client: typist1, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 1.149s, node: edge-2}]}
+  - {at: 33.938417566s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 34.030278324s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 34.072211776s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 34.20447148s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.656s, node: edge-1, always: true}, {after: 7.73s}]}
+  - {at: 34.311866491s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 34.382831273s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 34.759059751s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 34.925659969s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.329s, node: core-1}]}
+  - {at: 35.05074398s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 35.22347257s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 35.324185676s, client: typist0, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 5.652s}]}
+  - {at: 35.370460056s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 35.407638714s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 35.53254785s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 35.59907323s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 35.699183194s, client: typist1, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 8.905s, node: edge-4}]}
+  - {at: 35.814988297s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 36.115062685s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 36.487212106s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 36.690721615s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 36.690984484s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 36.858520302s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 36.862403823s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 36.881022262s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 37.074390793s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 37.205621294s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 37.466508801s, client: typist0, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 8.299s, always: true}, {after: 14.425s, node: core-1, always: true}]}
+  - {at: 37.4708696s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 37.630410914s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.429s, node: edge-4}]}
+  - {at: 37.732794077s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 37.785079899s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 38.080012401s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 38.126141255s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 38.173871952s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 38.210560856s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 38.252515971s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 38.268600151s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 38.491880076s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 38.558286332s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 38.581080999s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 38.660357074s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 38.722258319s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 38.768825797s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 38.922920904s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 39.039963393s, client: typist1, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 8.677s}, {after: 10.031s}]}
+  - {at: 39.275799749s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 39.337923311s, client: typist1, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 2.054s}]}
+  - {at: 39.377654081s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 39.392949223s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 39.811153352s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.483s}]}
+  - {at: 39.908129617s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 39.930961111s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 39.946804137s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 40.011838643s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 40.093068076s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 40.159133626s, client: typist1, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 342ms, node: edge-1}, {after: 4.062s, always: true}]}
+  - {at: 40.567936813s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 40.677539473s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 40.696877534s, client: typist1, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 379ms, node: core-1}]}
+  - {at: 40.792624602s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 41.03011283s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 41.102141124s, client: typist0, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 146ms, always: true}]}
+  - {at: 41.227627871s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 41.305749466s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 41.394419453s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 41.493162893s, client: typist1, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 5.389s, always: true}]}
+  - {at: 41.661190267s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 41.949811444s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 42.08774839s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 42.127231821s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.903s}]}
+  - {at: 42.178208675s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 42.199443947s, client: typist0, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 4.939s, node: core-1, always: true}, {after: 12.283s, node: edge-3}]}
+  - {at: 42.308439425s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.742s, always: true}, {after: 13.263s}]}
+  - {at: 42.340073512s, client: typist1, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 4.73s}]}
+  - {at: 42.36514866s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 42.432053182s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 42.446703546s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 42.551198027s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 42.578632881s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 42.669627078s, client: typist0, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 2.453s}]}
+  - {at: 42.839890963s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 42.943861477s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.817s}, {after: 12.494s}]}
+  - {at: 42.993444213s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 43.017843407s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 43.112782026s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.52s, node: edge-3, always: true}, {after: 7.31s, always: true}]}
+  - {at: 43.136314609s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 43.158989977s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 43.212712419s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 43.21514314s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 43.267304672s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 43.308751879s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 43.36516931s, client: typist0, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 1.064s, node: core-2}]}
+  - {at: 43.397697342s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 43.441747308s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.734s}]}
+  - {at: 44.038120427s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 44.129206002s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 44.201545026s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 44.266552576s, client: typist0, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 7.386s}]}
+  - {at: 44.268149524s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.069s}, {after: 3.163s, node: core-1}]}
+  - {at: 44.478036819s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 44.519091483s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 44.695847029s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 44.889470059s, client: typist1, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 6.464s}, {after: 7.174s, node: core-1}]}
+  - {at: 45.139798027s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 45.397087326s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 45.483333683s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 45.684978713s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 45.744590494s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 45.978845568s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 46.042451648s, client: typist1, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 8.499s}]}
+  - {at: 46.1702425s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 46.285401106s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 46.435980179s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.609s, node: edge-5}]}
+  - {at: 46.45732993s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 46.620746246s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 46.708617589s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 46.828750016s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.161s}]}
+  - {at: 47.083856918s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 47.131896407s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 47.151014219s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 47.562918355s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 47.61959287s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 47.735959548s, client: typist1, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 7.162s, always: true}, {after: 11.45s}]}
+  - {at: 48.162007216s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 48.21218561s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 48.342697722s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 48.527887374s, client: typist0, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 6.741s, node: core-2}]}
+  - {at: 49.111361319s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 49.126013415s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.961s}, {after: 5.655s}]}
+  - {at: 49.228415064s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 49.370327829s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 49.474428395s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 49.555536306s, client: typist1, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 1.61s, node: edge-4}, {after: 9.079s}]}
+  - {at: 49.701222199s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 49.70453251s, client: typist1, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 5.724s, node: edge-3}, {after: 7.904s}]}
+  - {at: 49.715273588s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 49.735894141s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 49.755337232s, client: typist0, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 1.519s, node: core-1}]}
+  - {at: 49.92427298s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 49.996285424s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 50.639084777s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.087s, always: true}]}
+  - {at: 50.830852669s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.505s}, {after: 10.417s, always: true}]}
+  - {at: 50.834658846s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 51.185937881s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.585s}, {after: 14.514s, always: true}]}
+  - {at: 51.202785445s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 51.280060606s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 51.338517369s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 51.389864793s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 51.436565574s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.988s}]}
+  - {at: 51.837246385s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 52.219283312s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 52.483719405s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 575ms, node: edge-4}]}
+  - {at: 52.756413651s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 52.819553006s, client: typist0, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 2.334s, always: true}]}
+  - {at: 52.972342553s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 52.99694269s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 53.008453662s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 53.220221295s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 53.309265708s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 53.337628995s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 53.361000553s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.906s, node: edge-5, always: true}, {after: 10.726s, node: edge-1}]}
+  - {at: 53.412421205s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 53.555495301s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 53.620107135s, client: typist0, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 4.557s, always: true}, {after: 10.934s}]}
+  - {at: 53.862191914s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 53.995229496s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 54.004701418s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 54.203914006s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 54.226414901s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.062s, node: edge-1, always: true}]}
+  - {at: 54.256409937s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 54.354068381s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 54.367069796s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 54.378022411s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.447s}, {after: 8.435s, node: edge-2, always: true}]}
+  - {at: 54.481719788s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 54.836880208s, client: typist1, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 5.418s}]}
+  - {at: 54.858590551s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 54.869292533s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 55.222565691s, client: typist1, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 8.324s, always: true}, {after: 10.515s}]}
+  - {at: 55.286530383s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 55.437817834s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 55.724460946s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 55.76807113s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 55.794770834s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 55.933892214s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.951s}, {after: 17.594s}]}
+  - {at: 56.128654225s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 56.290021921s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 56.326302312s, client: typist1, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 4.294s}, {after: 5.15s, node: edge-4}]}
+  - {at: 56.560763893s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 56.663998958s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.934s, node: edge-3}, {after: 7.127s, node: edge-3}]}
+  - {at: 56.747616844s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 56.75857061s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 56.828859476s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 56.933993076s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 57.005954811s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 57.026120595s, client: typist1, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 1.721s, node: core-3}]}
+  - {at: 57.050974896s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 57.057436122s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 57.31630392s, client: typist1, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 6.954s}, {after: 7.717s}]}
+  - {at: 57.420103804s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 57.607274692s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.916s}, {after: 16.4s}]}
+  - {at: 57.713011637s, client: typist1, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 1.683s, node: edge-4}]}
+  - {at: 57.716164307s, client: typist0, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 2.068s, node: edge-2, always: true}, {after: 8.668s, always: true}]}
+  - {at: 57.73124229s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 499ms}]}
+  - {at: 57.922280356s, client: typist1, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 2.181s, node: core-3, always: true}, {after: 4.732s, always: true}]}
+  - {at: 58.291913217s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 58.693852326s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 58.764558504s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 58.803314085s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 59.546930855s, client: typist1, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 4.719s}, {after: 13.484s}]}
+  - {at: 59.641591322s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 59.667180437s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 59.668163846s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 59.739238711s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 59.746879859s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 59.813394568s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 59.897882494s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 1m0.108969987s, client: typist0, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 5.231s, node: edge-3}]}
+  - {at: 1m0.25843767s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 1m0.513967181s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m0.521381809s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.37s, node: edge-1, always: true}, {after: 6.551s}]}
+  - {at: 1m0.530387181s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m0.551353487s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m0.620344976s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m0.67721858s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 1m0.87172796s, client: typist0, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 7.997s, always: true}, {after: 17.029s}]}
+  - {at: 1m0.914588305s, client: typist0, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 8.633s, node: edge-2}]}
+  - {at: 1m1.423517644s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m1.430785222s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 1m1.487419682s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m1.804296533s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m2.005490751s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m2.14086414s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 1m2.207377104s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m2.353108465s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 1m2.35671099s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m2.387000682s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m2.477313098s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m2.678490567s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m2.802530986s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m2.974122649s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m3.029472543s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m3.325133118s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.566s, always: true}]}
+  - {at: 1m3.426246184s, client: typist1, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 4.237s}]}
+  - {at: 1m3.619602013s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m3.829686079s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m3.888586455s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m3.950920164s, client: typist1, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 2.126s}, {after: 10.815s, node: edge-2}]}
+  - {at: 1m4.187750939s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m4.294713778s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.647s}]}
+  - {at: 1m4.373207733s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.942s, always: true}]}
+  - {at: 1m4.397956406s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 1m4.526937039s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m4.858556915s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m4.875951667s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 1m5.030716029s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m5.217790107s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m5.274663708s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m5.446886807s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m5.81168632s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.974s}, {after: 8.17s, always: true}]}
+  - {at: 1m5.86229644s, client: typist0, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 6.165s}]}
+  - {at: 1m5.869057422s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 1m5.893402778s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 329ms, node: edge-2}]}
+  - {at: 1m5.917065008s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m5.948934961s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m6.073135552s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m6.173695886s, client: typist0, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 2.522s}]}
+  - {at: 1m6.235779693s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m6.38750051s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 1m6.562408717s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 1m6.665422254s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m6.66951105s, client: typist1, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 4.743s}]}
+  - {at: 1m7.045507885s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m7.196708854s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m7.20018102s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m7.206362647s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m7.350455589s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m7.411496583s, client: typist1, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 5.144s}, {after: 12.027s}]}
+  - {at: 1m7.835122871s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m7.861180113s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m7.965883914s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m8.285999569s, client: typist0, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 7.604s}, {after: 12.948s, node: edge-4}]}
+  - {at: 1m8.299725525s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m8.38464529s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m8.406035722s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m8.758114046s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m9.000239049s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m9.16091841s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m9.2417752s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m9.250828148s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.387s, node: edge-4, always: true}]}
+  - {at: 1m9.332179524s, client: typist0, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 1.256s, always: true}]}
+  - {at: 1m9.423732484s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m9.831277829s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m9.899769665s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m9.978212461s, client: typist0, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 4.837s}]}
+  - {at: 1m10.028370009s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m10.072280862s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m10.107211685s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m10.219278315s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m10.287968242s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.334s}]}
+  - {at: 1m10.344296557s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m10.369414064s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m10.428734998s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m10.48731478s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m10.70310183s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m10.70705503s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m10.726945429s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.413s, always: true}, {after: 10.537s, node: core-2}]}
+  - {at: 1m10.886059849s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.851s, always: true}, {after: 9.312s, node: edge-3, always: true}]}
+  - {at: 1m10.905259509s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m11.11725384s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m11.186673739s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.965s, node: edge-5}]}
+  - {at: 1m11.224189958s, client: typist0, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 7.553s}, {after: 9.899s}]}
+  - {at: 1m11.328435595s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m11.537356712s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m11.720872033s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.246s, node: edge-4, always: true}, {after: 9.356s, node: core-1}]}
+  - {at: 1m11.723797544s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m11.907965706s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m12.123800285s, client: typist1, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1m12.158954366s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m12.159738757s, client: typist1, node: core-3, text: s0, space: default, keyed: true, retries: [{after: 5.865s, node: edge-3, always: true}]}
+  - {at: 1m12.393658181s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m12.525806721s, client: typist1, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m12.559777665s, client: typist1, node: core-3, text: s0, space: default, keyed: true, retries: [{after: 4.348s, node: edge-1}]}
+  - {at: 1m12.689509416s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.329s}, {after: 6.005s}]}
+  - {at: 1m12.719224937s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 1m12.814504867s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m12.818942949s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 1m12.965139953s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m12.999451686s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.981s}]}
+  - {at: 1m13.002230574s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m13.017036938s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m13.464577381s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.719s, node: edge-1, always: true}, {after: 15.546s}]}
+  - {at: 1m13.477460392s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 1m13.628821932s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m13.698752678s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 1m13.847582857s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m13.885074704s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m13.897860471s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 344ms, node: core-2}, {after: 9.294s}]}
+  - {at: 1m14.035869503s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m14.087586261s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m14.158826427s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m14.211384193s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m14.431664106s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m14.587286659s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m14.604656078s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m14.715756817s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m14.804065074s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.282s, always: true}, {after: 9.597s}]}
+  - {at: 1m14.875555195s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m14.991217485s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m15.100305843s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m15.173526023s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m15.372369795s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m15.619572008s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m15.827084879s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.248s}]}
+  - {at: 1m15.915623654s, client: typist1, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 5.094s, always: true}]}
+  - {at: 1m15.961331003s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m16.203092055s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m16.213261027s, client: typist0, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 1.282s, node: edge-5}]}
+  - {at: 1m16.370111465s, client: typist0, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 2.946s, always: true}, {after: 5.708s, node: core-1}]}
+  - {at: 1m16.575714083s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m16.601520966s, client: typist0, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 2.386s, node: core-2}]}
+  - {at: 1m16.716066493s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m16.734400579s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m16.908328036s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m17.005908624s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m17.134166854s, client: typist1, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 5.354s, node: edge-4}]}
+  - {at: 1m17.167071475s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 964ms, node: edge-4, always: true}, {after: 5.114s}]}
+  - {at: 1m17.245982039s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m17.252719546s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m17.305508004s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m17.40401295s, client: typist1, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 4.81s, node: edge-3}, {after: 7.376s, always: true}]}
+  - {at: 1m17.937860553s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m18.022223763s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m18.242455263s, client: typist0, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 811ms}, {after: 3.882s, node: core-1, always: true}]}
+  - {at: 1m18.515789825s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m18.575975312s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m18.775716217s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m18.938381871s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m19.008999766s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.519s}]}
+  - {at: 1m19.358822771s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m19.361640402s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m19.422762705s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m19.561275625s, client: typist0, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 8.595s, always: true}, {after: 17.424s}]}
+  - {at: 1m19.64432669s, client: typist0, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 6.654s, always: true}, {after: 7.577s, always: true}]}
+  - {at: 1m19.646094668s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m19.68280382s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m19.802394977s, client: typist0, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 1.223s}, {after: 6.522s}]}
+  - {at: 1m19.840185867s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m19.874625794s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m20.103845541s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m20.545457638s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m20.778741691s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m20.923670138s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m20.924857814s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m21.217713636s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m21.364741296s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m21.383050791s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m21.392757662s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m21.400705275s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m21.482815125s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m21.640192391s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 1m21.675617606s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 1m21.824276551s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m21.909734519s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m21.998502192s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m22.028927001s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 1m22.309955355s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 1m22.363835668s, client: typist0, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 6.9s}, {after: 10.891s, node: edge-2}]}
+  - {at: 1m22.497358994s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.731s, always: true}]}
+  - {at: 1m22.642929881s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m22.671084876s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.921s, node: core-1, always: true}]}
+  - {at: 1m22.779001042s, client: typist1, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 4.736s}, {after: 5.861s}]}
+  - {at: 1m22.971782116s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.427s, node: edge-4}]}
+  - {at: 1m23.375943052s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m23.37998499s, client: typist1, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 4.951s}]}
+  - {at: 1m23.505073056s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m23.80866639s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m23.854013549s, client: typist0, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 3.715s}]}
+  - {at: 1m23.901835912s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 1m24.06022586s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m24.074351504s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m24.137574873s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m24.268424868s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m24.280160352s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m24.311135714s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+faults:
+  - {at: 1.866999922s, for: 9.292201551s, move_link: {nodes: [edge-3], to: [core-1]}}
+  - {at: 4.945875366s, for: 42.049464992s, revoke: {nodes: [edge-2]}}
+  - {at: 6.583981744s, for: 28.4669891s, move_link: {nodes: [edge-3], to: [core-2]}}
+  - {at: 10.805715311s, for: 11.096121461s, degrade: {nodes: [core-1, core-2, core-3, edge-1, edge-3], direction: to, delay: 123.874957ms, jitter: 836.291828ms, loss: {chance: 1.4678663386326674%, correlation: 15.22139009688484%, keep_mean: true}, bandwidth: 51570B/s}}
+  - {at: 26.76539811s, for: 3.728737865s, slow_disk: {nodes: [edge-2], by: 101.849252ms}}
+  - {at: 28.610682746s, for: 16.170114003s, degrade: {nodes: [core-3, edge-1, edge-4], to: [core-2], direction: to, delay: 537.303796ms, jitter: 631.308927ms, loss: {chance: 10.748033530634299%, correlation: 28.79300809757877%, keep_mean: true}, bandwidth: 48076B/s}}
+  - {at: 45.976216896s, for: 3.311891132s, clock_drift: {nodes: [edge-3], ppm: 671ppm}}
+  - {at: 56.429543236s, for: 39.946011486s, clog: {nodes: [edge-2]}}
+  - {at: 1m4.579072492s, for: 1.054805637s, clog: {nodes: [core-1, core-2, core-3, edge-2, edge-3, edge-4, edge-5]}}
+  - {at: 1m16.210058543s, for: 7.487000148s, lose_synced: {nodes: [core-2], ago: 1.654645086s}}
+  - {at: 1m18.780546008s, for: 1.347498265s, slow_disk: {nodes: [core-2], by: 2.549564068s}}
+expect: {converge: true}

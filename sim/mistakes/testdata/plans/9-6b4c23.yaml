@@ -1,0 +1,471 @@
+# Written by the simulator.
+drawn: true
+name: ""
+shows: ""
+length: 1m3.760517587s
+settle: 4m
+required: 0
+messages: false
+window: 3
+commit_ops: 1
+pack_frames: true
+spread_leaders: true
+whole_spaces: true
+history: 1.264467977s
+timing: {}
+nodes:
+  - {core: core-1, drift: 38.25ppm}
+  - {core: core-2, drift: 41ppm}
+  - {core: core-3, drift: -49.75ppm}
+  - {edge: edge-1, spaces: ["*"], drift: 17.5ppm}
+  - {edge: edge-2, drift: -30.5ppm, compress: true}
+  - {edge: edge-3, drift: 23.25ppm, ntp: true}
+  - {edge: edge-4, spaces: ["*"], drift: 27ppm, ntp: true}
+  - {edge: edge-5, spaces: ["*"], drift: -24.75ppm, clock: 11265h18m5.847644149s, join: 51.08149265s}
+links:
+  default: {delay: 53.796594ms, jitter: 24.635017ms, duplicate: 2.9988342469356978%, reorder: 6.152933824078806%, reorder_gap: 2, corrupt: 0.9922629740624482%}
+  between:
+    - {nodes: [edge-5], direction: to, delay: 459.55359ms, jitter: 364.575656ms, loss: 1.0692092283279931%}
+time: {poll: 11.574893328s, servers: [{name: ntp-1, delay: 71.059739ms, jitter: 3.755494ms}]}
+workload: {clients: 6, sessions: 7, every: 7.36178158s, batch: 1, spaces: [default, store-42], roam: 11.336021918568367%, same: 79.43723709710012%, keyed: 70.96815792171511%, core: 4.825768751407217%, mix: {append: 50, edit: 8, redact: 8, add: 6, insert: 4, remove: 2, move: 3, erase: 5, read: 12}, at_cores: true}
+calls:
+  - {at: 171.05159ms, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 341.435134ms, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 457.97441ms, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 631.821345ms, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 918.409558ms, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.349s}]}
+  - {at: 1.024234935s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.022s, node: core-2}]}
+  - {at: 1.028581267s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1.060224249s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 1.090254653s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 1.175456844s, client: typist0, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 3.793s}, {after: 4.862s}]}
+  - {at: 1.582970253s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.635s, node: core-2}]}
+  - {at: 1.656068877s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1.806193565s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1.822778716s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 1.991882102s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 2.155559026s, client: typist0, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 7.483s, node: core-1}, {after: 16.034s, always: true}]}
+  - {at: 2.47882693s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 2.496443286s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 2.540032544s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 2.547121287s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 2.729463991s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 2.81201438s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 2.959976724s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.697s, node: edge-2}, {after: 9.113s, node: core-2, always: true}]}
+  - {at: 3.083054584s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 3.112158896s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 3.351685202s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 3.701171487s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 3.718199465s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 3.812636174s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 3.819435284s, client: typist1, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 3.269s}]}
+  - {at: 4.229790072s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 4.425819752s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 4.624501974s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 4.860111241s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 5.103420911s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 5.14194868s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 5.164935935s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 5.172976628s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 5.588862319s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.640076028s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 5.894157447s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 6.040066415s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 6.122793707s, client: typist1, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 3.043s, node: edge-2}, {after: 4.97s}]}
+  - {at: 6.185860986s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 6.414651583s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 6.452932879s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 6.475613207s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.023s, always: true}]}
+  - {at: 6.481297251s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 5.938s, node: edge-2, always: true}]}
+  - {at: 6.616320615s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 6.912620605s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 7.130510547s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 7.154811699s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 7.713449504s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 8.498049984s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 8.651011088s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 8.97904212s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 9.082154305s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.083s}]}
+  - {at: 9.097838331s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 9.635491986s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 9.779078997s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 10.046078156s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 10.097661953s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 10.151709254s, client: typist0, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 5.363s}, {after: 9.927s}]}
+  - {at: 10.2515068s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 10.344145129s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 10.37670395s, client: typist0, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 5.219s, node: core-2, always: true}, {after: 12.143s, always: true}]}
+  - {at: 10.714550971s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 10.858594327s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 11.135765144s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.748s}, {after: 6.21s, node: edge-3, always: true}]}
+  - {at: 11.182448404s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 11.192551733s, client: typist0, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 3.798s}, {after: 11.846s, node: edge-4, always: true}]}
+  - {at: 11.227218562s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 11.478776324s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 11.626250005s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 11.637657016s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 11.646238591s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 11.770633504s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 11.889091514s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 622ms}, {after: 2.345s, always: true}]}
+  - {at: 12.30846453s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.32s, node: edge-1}, {after: 11.737s, node: edge-1}]}
+  - {at: 12.483398543s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 12.617166513s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 531ms, always: true}, {after: 1.428s}]}
+  - {at: 13.274725197s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 13.490715877s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 13.679695249s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 13.702140263s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 13.838554567s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 14.0729446s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 14.274482999s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 14.322061421s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.959s, always: true}]}
+  - {at: 14.374878223s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 14.431799566s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 14.58133597s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 14.679227342s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 14.73141407s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 14.81376723s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 15.069072689s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 15.112756593s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 15.268682522s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 15.292739439s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 15.378623067s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 15.421137804s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 15.466500103s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 15.552276654s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 15.718631512s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 15.836635402s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 16.011142952s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 16.0354911s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 16.148695104s, client: typist0, node: core-3, text: s0, space: default, keyed: true, retries: [{after: 2.564s}, {after: 3.722s, node: edge-2}]}
+  - {at: 16.22595686s, client: typist0, node: core-3, text: s0, space: default, keyed: true, retries: [{after: 6.376s, always: true}, {after: 8.072s, always: true}]}
+  - {at: 16.314084956s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 16.440745074s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 16.470411575s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 16.697340811s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 16.808802078s, client: typist1, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 5.139s, node: edge-2}]}
+  - {at: 16.943997008s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 17.042238288s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 17.273840791s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 17.435290487s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.815s, node: edge-3}]}
+  - {at: 17.443402778s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 17.49328755s, client: typist0, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 8.603s, always: true}]}
+  - {at: 17.579557642s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 431ms}, {after: 3.196s}]}
+  - {at: 17.962817965s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 18.039682771s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.232s}]}
+  - {at: 18.08152989s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.039s}]}
+  - {at: 18.2027266s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 18.397656775s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 18.447429996s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 18.554733746s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.92s, node: edge-1}]}
+  - {at: 18.626280817s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 18.718174247s, client: typist0, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 2.408s, node: edge-5, always: true}, {after: 5.675s}]}
+  - {at: 18.894816385s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 19.013021725s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 19.124020792s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 19.364938521s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 19.430659729s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.113s, node: edge-4, always: true}]}
+  - {at: 19.473636455s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 19.824532361s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 20.027811822s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 20.109513116s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 20.156348476s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 20.191625939s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 20.243655771s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 20.493620607s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 20.494193174s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 20.979705305s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 21.034565263s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 21.058139413s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 21.41529004s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 21.443314628s, client: typist0, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 6.148s, node: edge-1}, {after: 11.224s, always: true}]}
+  - {at: 21.479543065s, client: typist1, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 3.587s, node: edge-5}, {after: 10.601s}]}
+  - {at: 21.51420136s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 22.123046612s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 22.383398894s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 22.613936378s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 22.65081158s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 22.770515179s, client: typist1, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 4.663s, node: edge-4}, {after: 5.059s, always: true}]}
+  - {at: 22.826772347s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.327s}, {after: 3.988s, node: edge-5, always: true}]}
+  - {at: 22.839667361s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.207s, always: true}, {after: 15.275s, always: true}]}
+  - {at: 22.980219988s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 23.034974466s, client: typist0, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 8.943s}]}
+  - {at: 23.09421905s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 23.243088043s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 23.313549566s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 23.712971322s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 23.877307689s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.55s}]}
+  - {at: 23.997852331s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 24.065345407s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 24.526412543s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 24.721951459s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 24.89615627s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 24.928289176s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 25.231107382s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 25.290658297s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 25.525059185s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 25.623751136s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 25.846734696s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 248ms}, {after: 6.83s}]}
+  - {at: 26.045963948s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 26.06138296s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 26.111719885s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 26.167240897s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 26.221092266s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 26.824177839s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 26.923025664s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 27.20301547s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 27.52055932s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 27.574447778s, client: typist0, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 1.97s, always: true}, {after: 7.065s, always: true}]}
+  - {at: 27.613469966s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 27.649849264s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 27.805570128s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 27.814767015s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 27.835866943s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 27.843971123s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 28.011422629s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 28.500301784s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 28.501369678s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 28.665576742s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 28.745904617s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 28.951089301s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 29.036929791s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 29.302719991s, client: typist1, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 5.804s, node: core-2, always: true}, {after: 11.808s}]}
+  - {at: 29.745607176s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 29.747077292s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.114s, always: true}, {after: 9.942s, always: true}]}
+  - {at: 29.786959783s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.061s}]}
+  - {at: 30.290920065s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 30.320979414s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 30.57288499s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.125s}, {after: 13.032s, node: edge-5}]}
+  - {at: 30.626038572s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 31.067671451s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 31.127619356s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 31.350591549s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 31.512992137s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 31.805764723s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 32.217738415s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 32.259460239s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 32.345663397s, client: typist0, node: core-3, text: s0, space: default, keyed: true, retries: [{after: 3.166s}, {after: 11.913s, always: true}]}
+  - {at: 32.418976737s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 32.451842869s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 32.703719884s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 32.736120762s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 33.270892543s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 33.39109523s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 33.852887006s, client: typist0, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 5.296s, node: edge-4, always: true}]}
+  - {at: 33.937172088s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 34.065555452s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 34.132758048s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 34.257509281s, client: typist0, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 5.464s}, {after: 8.237s}]}
+  - {at: 34.353130625s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 34.376906054s, client: typist0, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 2.598s, always: true}, {after: 5.951s, node: core-2}]}
+  - {at: 34.408801994s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 34.478819517s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 34.536436505s, client: typist1, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 3.751s, node: core-2}]}
+  - {at: 34.673455646s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 34.705156942s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 34.884874014s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 35.010734626s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 35.486961027s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.345s, always: true}]}
+  - {at: 35.551761374s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.286s, node: core-2}]}
+  - {at: 35.608813985s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 35.783230382s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 35.82904763s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 35.868962278s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 35.902107583s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 36.134359451s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.916s}]}
+  - {at: 36.153732131s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 36.204761131s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 36.293835211s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 36.333534965s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 36.459735628s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 36.600862452s, client: typist0, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 6.112s, always: true}]}
+  - {at: 36.603878505s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 36.683299375s, client: typist1, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 769ms}]}
+  - {at: 36.86852321s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 37.035350634s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 37.043112039s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 37.363931129s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 37.568500157s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 37.691789379s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 37.722682837s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 37.789592294s, client: typist0, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 3.36s, node: core-1, always: true}, {after: 7.116s, node: edge-4}]}
+  - {at: 37.83156344s, client: typist1, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 7.897s}]}
+  - {at: 37.847376948s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 37.874771699s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 37.95024064s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.456s, node: core-2, always: true}]}
+  - {at: 37.952540173s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 38.267760916s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 38.331138394s, client: typist1, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 2.027s}, {after: 3.155s}]}
+  - {at: 38.753961988s, client: typist0, node: core-3, text: s0, space: default, keyed: true, retries: [{after: 1.851s}]}
+  - {at: 39.128161663s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 39.172299506s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 39.224009888s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 39.26862089s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 39.346587503s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 39.436888994s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 39.716485357s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.39s, always: true}, {after: 11.055s, always: true}]}
+  - {at: 39.9202923s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 40.100958822s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 40.601870047s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 40.803410581s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 41.137940205s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 41.719599189s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 41.967733221s, client: typist1, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 5.838s, always: true}]}
+  - {at: 42.063344231s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 42.289844635s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 42.448648803s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 42.55920941s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 42.58315359s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 42.656812378s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 42.74258489s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 42.814421381s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 42.973587186s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 43.442994964s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 43.535807779s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 43.545207467s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.926s, node: edge-2, always: true}]}
+  - {at: 43.547563089s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 43.69325262s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 43.769711883s, client: typist0, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 2.03s, always: true}]}
+  - {at: 43.775454883s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 43.836223299s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 43.889253376s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 43.921814423s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 43.926120228s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.93s}]}
+  - {at: 44.183679529s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 44.283941085s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 44.299744194s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 44.594179989s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 44.754797671s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.77s, node: edge-4, always: true}]}
+  - {at: 44.966185358s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 45.024651026s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.779s, always: true}, {after: 11.286s}]}
+  - {at: 45.174172999s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 617ms}, {after: 8.001s, node: core-1}]}
+  - {at: 45.557365146s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 45.800097088s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 45.847098335s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 45.951946841s, client: typist1, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 779ms}, {after: 8.791s, always: true}]}
+  - {at: 46.008322541s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 46.233289721s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 46.316340319s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.429s, always: true}]}
+  - {at: 46.352574261s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 46.418925407s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 46.430230996s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 46.524963202s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 47.124790153s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 47.1465418s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 47.23133482s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 47.376257254s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 47.421709172s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 47.736836501s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.881s, always: true}]}
+  - {at: 47.922718093s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 48.089316855s, client: typist0, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 48.183677007s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.473s, node: edge-3}]}
+  - {at: 48.249104371s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 48.300544917s, client: typist0, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 7.019s, node: core-1}]}
+  - {at: 48.516505485s, client: typist0, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 48.532641643s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.16s}, {after: 14.506s}]}
+  - {at: 48.550357826s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 48.671057994s, client: typist0, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 5.291s}]}
+  - {at: 49.289970969s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 49.596344789s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.548s}]}
+  - {at: 49.960263395s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 50.08961652s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 50.199013121s, client: typist0, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 2.33s}]}
+  - {at: 50.362913646s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 50.707620391s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 50.804122514s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 50.863096378s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 51.09468491s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 51.842661913s, client: typist0, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 617ms}]}
+  - {at: 51.899724045s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 52.089406041s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.743s}, {after: 6.408s, node: edge-3}]}
+  - {at: 52.127647959s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 52.248078954s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 52.394031978s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 52.537062655s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 52.723497147s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 52.875479722s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 52.989955451s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 53.004729399s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 53.181437816s, client: typist1, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 1.636s, always: true}, {after: 9.425s}]}
+  - {at: 53.226664237s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.893s, node: edge-3}, {after: 8.422s}]}
+  - {at: 53.28750558s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 53.353049216s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 53.511753873s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 53.599431988s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 53.629979626s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 53.669834091s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 54.195890405s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 611ms, node: edge-4}]}
+  - {at: 54.675575461s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 54.769030172s, client: typist1, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 7.256s}, {after: 12.707s}]}
+  - {at: 54.82540125s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 54.904156061s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 55.283435352s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.385s}]}
+  - {at: 55.380492872s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 55.431869721s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 55.508373183s, client: typist0, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 4.349s}, {after: 7.444s}]}
+  - {at: 55.665136292s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 55.789438215s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 56.041470226s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 56.09939612s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 56.160408589s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 56.363982219s, client: typist1, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 638ms}, {after: 2.97s, always: true}]}
+  - {at: 56.527171957s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.773s, always: true}]}
+  - {at: 56.528435119s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 56.725873473s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 56.794359558s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 56.973873235s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 57.039155426s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 57.094105676s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 57.33322362s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 57.471764686s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.325s, node: core-2}]}
+  - {at: 57.501556447s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 57.571692294s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 57.646411793s, client: typist1, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 4.816s}]}
+  - {at: 57.790308311s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 57.988698185s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 58.041391504s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 58.308125298s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 58.563986101s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 58.663352788s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 58.723781146s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 58.911331052s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 59.033328627s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 59.822602249s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 59.978628224s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.611s}]}
+  - {at: 1m0.294491156s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.242s, always: true}, {after: 10.53s}]}
+  - {at: 1m0.301115997s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.223s}]}
+  - {at: 1m0.417589479s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m0.549462361s, client: typist0, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 4.277s}, {after: 11.796s, always: true}]}
+  - {at: 1m0.589083576s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m0.60633971s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m0.727685426s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m0.821509664s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m0.848615327s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m1.07574419s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m1.18267759s, client: typist1, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 5.646s}]}
+  - {at: 1m1.362001906s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m1.525080992s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m1.536652128s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m1.721058071s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.603s, always: true}, {after: 13.86s, always: true}]}
+  - {at: 1m1.842329499s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m1.866271748s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.458s}]}
+  - {at: 1m1.907205501s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m2.037262099s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m2.181731487s, client: typist0, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 7.662s, node: edge-1, always: true}]}
+  - {at: 1m2.242725035s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m2.313698671s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m2.34009153s, client: typist0, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 9.028s, node: edge-1}]}
+  - {at: 1m2.447614639s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m2.673775861s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m2.791288671s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m2.834835836s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m3.05972787s, client: typist1, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 687ms}]}
+  - {at: 1m3.129525641s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m3.382464247s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+faults:
+  - {at: 11.453907567s, for: 198.104132ms, lose_synced: {nodes: [edge-3], ago: 4.000727068s}}
+  - {at: 12.196078151s, for: 11.215356108s, partition: {nodes: [core-1, core-2, edge-3], from: [core-2]}}
+  - {at: 23.438760846s, for: 12.562924171s, crash: {nodes: [edge-5]}}
+  - {at: 37.446035197s, for: 390.784448ms, crash: {nodes: [core-2]}}
+  - {at: 59.513886934s, for: 9.568658553s, partition: {nodes: [core-2, edge-3], from: [core-1]}}
+  - {at: 1m3.582265011s, for: 20.310513932s, flap: {nodes: [core-1, core-2, core-3, edge-1, edge-2, edge-3, edge-5], up: 7.659828374s, down: 380.241857ms}}
+expect: {converge: true}

@@ -1,0 +1,587 @@
+# Found: an edit whose cause was lost with its edge landed at a wrong place.
+drawn: true
+name: ""
+shows: ""
+length: 1m0.402762077s
+settle: 4m
+required: 0
+messages: false
+ahead_ops: 1
+history: 1.760428372s
+retention: 7.940874679s
+mixed: 103
+labels: 17
+timing: {}
+nodes:
+  - {core: core-1, drift: 34.5ppm}
+  - {core: core-2, drift: -36ppm}
+  - {core: core-3, drift: -35ppm}
+  - {edge: edge-1, spaces: ["*"], drift: -29.5ppm, compress: true, site: shop}
+  - {edge: edge-2, spaces: ["*"], drift: 42.25ppm, clock: 210.324673ms, ntp: true, join: 45.692610851s, site: shop}
+  - {edge: edge-3, spaces: ["*"], drift: -24.25ppm, compress: true, site: kiosk}
+  - {edge: edge-4, spaces: ["*"], drift: -7.25ppm, ntp: true, compress: true, site: kiosk}
+  - {edge: edge-5, spaces: ["*"], drift: 26.5ppm, ntp: true, compress: true, site: shop}
+links:
+  default: {delay: 6.290498ms, jitter: 5.755775ms}
+time: {poll: 1.075122183s, servers: [{name: ntp-1, delay: 13.28353ms, jitter: 19.864801ms, conduct: lying, by: 22.267723ms, from: 17.201904815s, for: 2.120982509s}, {name: ntp-4, delay: 128.091176ms, jitter: 15.839198ms}, {name: ntp-2, delay: 84.833305ms, jitter: 2.986605ms}, {name: ntp-3, delay: 22.611743ms, jitter: 22.611743ms, conduct: mute, from: 14.435048355s, for: 27.073122937s}]}
+workload: {clients: 4, sessions: 6, every: 5.545829356s, batch: 4, spaces: [default, store-42], roam: 29.8128588804682%, same: 7.646978591823239%, keyed: 72.16086232270797%, core: 49.816418248342426%, large: 34.285978229548797%, mix: {open: 6, append: 50, edit: 5, redact: 1, patch: 15, add: 6, insert: 4, remove: 2, move: 6, read: 12, changes: 1}, ttl: 5.334648981s}
+calls:
+  - {at: 207.335097ms, client: typist3, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 209.731306ms, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.602s}]}
+  - {at: 288.639501ms, client: typist3, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 330.159604ms, client: typist3, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 395.960326ms, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 560.206294ms, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 601.392116ms, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.167s, always: true}, {after: 1.447s, always: true}]}
+  - {at: 686.408406ms, client: typist3, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 708.335605ms, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1.003277822s, client: typist3, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 2.001s, always: true}]}
+  - {at: 1.06437113s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1.116726175s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1.398954707s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1.465486001s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.913s}, {after: 8.819s, node: edge-5, always: true}]}
+  - {at: 1.535369518s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1.621388783s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.18s, node: edge-5}, {after: 13.478s, node: edge-4}]}
+  - {at: 1.688525234s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1.703837494s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1.851578388s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 2.095689632s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 2.157900094s, client: typist3, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 2.23322086s, client: typist2, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 5.864s}, {after: 13.163s}]}
+  - {at: 2.289484707s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 2.330979214s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 2.401678357s, client: typist3, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 2.421210018s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 2.646967867s, client: typist2, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 5.146s, node: edge-5}, {after: 9.354s, node: edge-1}]}
+  - {at: 2.925601558s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 3.10724992s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 3.129431851s, client: typist1, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 7.942s, node: edge-4, always: true}]}
+  - {at: 3.217836346s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 3.265374512s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 3.342190517s, client: typist1, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 5.78s}]}
+  - {at: 3.438833556s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 3.468916949s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 3.496069865s, client: typist3, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 3.57510734s, client: typist3, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 3.618423352s, client: typist3, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 1.989s, always: true}]}
+  - {at: 3.65813663s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 3.916231014s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 3.997836433s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 4.007193064s, client: typist3, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 4.071911282s, client: typist3, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 4.219551125s, client: typist3, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 4.241409513s, client: typist2, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 4.250623854s, client: typist2, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 4.556768418s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 4.591274275s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.522s}]}
+  - {at: 4.599111895s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 4.628364623s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 4.781732058s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.256s}, {after: 12.999s}]}
+  - {at: 4.900073674s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 4.959179132s, client: typist3, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.03772557s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.098384417s, client: typist2, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 5.163223704s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 5.16636825s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.399943645s, client: typist2, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 5.493215283s, client: typist3, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.523869599s, client: typist1, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 4.973s, node: edge-1}, {after: 12.453s}]}
+  - {at: 5.54700307s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.628898783s, client: typist2, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 1.569s, always: true}]}
+  - {at: 5.639344358s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.808377239s, client: typist2, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 5.90037314s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.940960791s, client: typist0, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 3.415s, node: edge-5}, {after: 3.721s, node: edge-3}]}
+  - {at: 6.463833631s, client: typist3, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 6.471105966s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 6.636674998s, client: typist3, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 6.649126673s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 6.878817045s, client: typist3, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 7.075058579s, client: typist3, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 7.146132491s, client: typist3, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 7.165139257s, client: typist2, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 7.219278684s, client: typist3, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 7.304466461s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 7.370990031s, client: typist3, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 7.376676787s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.531s, node: edge-4}]}
+  - {at: 7.633305307s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.4s, node: edge-1, always: true}]}
+  - {at: 7.730213888s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 7.868850025s, client: typist3, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 7.960851508s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.708s, node: edge-2}]}
+  - {at: 8.02373299s, client: typist3, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 8.048530519s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 8.074525596s, client: typist2, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 8.075247404s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 8.216682222s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 8.259605404s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.904s}, {after: 10.317s, node: edge-5}]}
+  - {at: 8.683069426s, client: typist3, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 8.953425776s, client: typist3, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 9.040797929s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 9.058285886s, client: typist3, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 9.14647139s, client: typist3, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 9.578982617s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 9.610840818s, client: typist3, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 141ms}]}
+  - {at: 9.984220148s, client: typist0, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 394ms, node: edge-1}]}
+  - {at: 10.446878744s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 10.784069037s, client: typist0, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 8.058s, node: edge-2}]}
+  - {at: 11.150372675s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 11.216001739s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 11.283394363s, client: typist2, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 11.534028807s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 11.715859896s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 11.759345235s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 11.796985508s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 11.826667635s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 12.08063265s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 12.15965479s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 12.534701349s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 12.570097846s, client: typist3, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 12.659913255s, client: typist3, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 12.808368237s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 12.895189744s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.665s}]}
+  - {at: 12.971587526s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 13.340404673s, client: typist2, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 724ms}, {after: 1.127s, node: edge-3, always: true}]}
+  - {at: 13.358623212s, client: typist3, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 13.6605272s, client: typist3, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 13.723479301s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.525s, node: edge-2}, {after: 5.021s}]}
+  - {at: 13.771599379s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 13.819136367s, client: typist3, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 13.851707287s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 13.971186341s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 14.047257815s, client: typist3, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 14.049108593s, client: typist0, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 5.495s, node: edge-1}, {after: 11.417s, node: edge-4}]}
+  - {at: 14.355116308s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 14.472612886s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 14.483111494s, client: typist3, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 14.485205292s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 716ms}, {after: 5.87s}]}
+  - {at: 14.719744552s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 14.777194312s, client: typist1, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 3.32s}, {after: 6.64s}]}
+  - {at: 14.965967086s, client: typist3, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 15.164638663s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 15.178745089s, client: typist3, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 15.246473438s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.488s}, {after: 7.649s}]}
+  - {at: 15.266529531s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 15.63745627s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.572s, always: true}, {after: 9.296s}]}
+  - {at: 15.673601038s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 15.846080957s, client: typist3, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 15.881274713s, client: typist2, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 16.226675932s, client: typist3, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 16.327800783s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 16.370126578s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 16.474777449s, client: typist3, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 16.736605461s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 16.839878156s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.569s, node: edge-3}, {after: 11.978s, node: edge-1, always: true}]}
+  - {at: 16.925413868s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 17.072019421s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 17.079041165s, client: typist1, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 815ms}]}
+  - {at: 17.156840244s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 17.186066485s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 17.491734041s, client: typist3, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 17.500930595s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 17.609763427s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 17.785421277s, client: typist3, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 8.502s}]}
+  - {at: 17.819228731s, client: typist3, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 3.965s}]}
+  - {at: 17.900563124s, client: kiosk, node: edge-3, open: kiosk, space: default}
+  - {at: 18.108168351s, client: kiosk, node: edge-3, append: kiosk, space: default, bytes: 2284}
+  - {at: 18.25855857s, client: typist3, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 18.503534848s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 18.533319377s, client: kiosk, node: edge-3, append: kiosk, space: default, bytes: 726}
+  - {at: 18.537017962s, client: typist0, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 4.102s, node: edge-5}, {after: 13.017s, node: edge-4}]}
+  - {at: 18.582469509s, client: typist2, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 8.687s}, {after: 15.121s}]}
+  - {at: 18.600358261s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 18.688952812s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.562s}, {after: 12.358s}]}
+  - {at: 18.724764496s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 18.798466136s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 18.906088294s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 18.911227269s, client: typist2, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 18.941455117s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.807s, always: true}, {after: 4.146s, always: true}]}
+  - {at: 18.963393055s, client: typist2, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 18.96765884s, client: typist3, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 18.982634356s, client: typist3, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 18.995327741s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 19.178364935s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 19.227837272s, client: typist3, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 19.229592999s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 19.241569396s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 19.371885948s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 19.507738354s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 19.599563205s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 19.645658212s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 19.675480315s, client: typist2, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 19.778118152s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 19.986117066s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 20.069215615s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 20.096081348s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 20.200215569s, client: typist3, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 3.199s, node: edge-5, always: true}, {after: 12.036s, node: edge-2, always: true}]}
+  - {at: 20.352122151s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 20.531664283s, client: typist2, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 20.591934286s, client: typist3, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 20.593551517s, client: typist3, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 20.686675832s, client: typist3, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.828s}, {after: 7.36s}]}
+  - {at: 20.877988939s, client: typist2, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 20.914015929s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 21.025951429s, client: typist3, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 21.0673807s, client: typist2, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 21.15243131s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 21.362187313s, client: typist3, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 21.555459524s, client: typist2, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 21.604230069s, client: typist3, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 4.951s, node: edge-1}]}
+  - {at: 21.719355357s, client: typist3, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 21.738339074s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 21.748436311s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 21.807201282s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 21.866545648s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 3.112s, always: true}]}
+  - {at: 21.880696018s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 21.947739791s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 22.001822319s, client: typist3, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 8.848s, node: edge-1, always: true}, {after: 11.54s, node: edge-3}]}
+  - {at: 22.042722301s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 22.075885422s, client: typist3, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 22.102934389s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 22.210795059s, client: typist3, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.167s}, {after: 3.78s, node: edge-5}]}
+  - {at: 22.26595553s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 22.269489509s, client: typist1, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 3.69s}]}
+  - {at: 22.323258978s, client: typist2, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 22.410352025s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 22.442272738s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 22.542046672s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 22.709661728s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 22.883818009s, client: typist3, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 22.95080885s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 22.971102923s, client: typist2, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 23.130371832s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.63s}, {after: 10.016s, node: edge-4}]}
+  - {at: 23.416200212s, client: typist3, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 23.486509001s, client: typist2, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 23.69136212s, client: typist3, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.178s, always: true}]}
+  - {at: 23.87946201s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 24.023682915s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 24.038216094s, client: typist2, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 24.414366984s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 24.749658711s, client: typist3, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 24.850052275s, client: typist3, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 6.22s, node: edge-3}, {after: 9.959s}]}
+  - {at: 25.049455864s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 25.070768212s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 25.099015007s, client: typist3, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 25.196466814s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 25.467960996s, client: typist3, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 3.914s}]}
+  - {at: 25.64477344s, client: typist2, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 25.74390934s, client: typist2, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 831ms, node: edge-2}]}
+  - {at: 25.794007386s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 26.063649463s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 26.064059252s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 26.207839445s, client: typist2, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 26.295250171s, client: typist2, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 26.513523889s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 26.70492979s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 26.7382773s, client: typist3, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 26.834426713s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 27.371449712s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 27.421534217s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 27.461875607s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 27.463021264s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 27.697177973s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 27.772448893s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 27.849465294s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 27.946117375s, client: typist2, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 28.039714593s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 28.084294707s, client: typist3, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 7.777s}]}
+  - {at: 28.119911864s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 28.188930525s, client: typist3, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 28.57872169s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.094s}]}
+  - {at: 28.81794873s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 2.575s, node: edge-4}, {after: 5.913s, node: edge-1}]}
+  - {at: 28.8494425s, client: typist3, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 1.338s, always: true}]}
+  - {at: 28.985012894s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 29.044310904s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 29.061454821s, client: typist3, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 7.684s}, {after: 8.836s, always: true}]}
+  - {at: 29.468648667s, client: typist3, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.37s, node: edge-1, always: true}]}
+  - {at: 29.653165504s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 29.79871237s, client: typist2, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 29.839307874s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.984s, always: true}, {after: 10.613s, node: edge-2}]}
+  - {at: 29.867401203s, client: typist2, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 29.94361264s, client: typist3, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 29.950920698s, client: typist3, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 30.035811254s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 30.076714843s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.796s}, {after: 13.761s}]}
+  - {at: 30.19275053s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 30.520602568s, client: typist3, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 30.722834308s, client: typist3, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 30.722931343s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.149s}, {after: 2.738s}]}
+  - {at: 30.729548613s, client: typist3, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 30.888822402s, client: typist2, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 31.119853261s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 31.153548855s, client: typist1, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 6.587s}]}
+  - {at: 31.16666875s, client: typist3, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 31.188205047s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 31.562004511s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 31.91160048s, client: typist3, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 31.96050897s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 32.107479336s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 32.188249183s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 32.264806288s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 32.28089226s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 32.366908284s, client: typist2, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 4.638s, node: edge-4}, {after: 11.461s, node: edge-5}]}
+  - {at: 32.423874384s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 32.502867998s, client: typist2, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 32.517722968s, client: typist1, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 781ms}]}
+  - {at: 32.532904275s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 32.780957297s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.711s}, {after: 7.082s, always: true}]}
+  - {at: 33.30302883s, client: typist3, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 33.449373034s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 34.021041957s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 34.034578352s, client: typist3, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 1.675s}]}
+  - {at: 34.150118917s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 34.179030068s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 34.406251215s, client: typist3, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 34.427160978s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 34.478040852s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.774s, node: edge-5}, {after: 4.998s, always: true}]}
+  - {at: 34.701500421s, client: kiosk, node: edge-4, append: kiosk, space: default, core: true}
+  - {at: 34.793130713s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 34.826400323s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 34.90623206s, client: typist3, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 35.235328154s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 35.431100615s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 35.61026875s, client: typist1, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 1.365s, always: true}]}
+  - {at: 35.701500421s, client: kiosk, node: edge-4, append: kiosk, space: default, core: true}
+  - {at: 35.740422437s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 35.814156066s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 35.887499333s, client: typist2, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 5.655s, node: edge-1}]}
+  - {at: 36.042492189s, client: typist2, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 7.873s}]}
+  - {at: 36.083325654s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 4.123s, node: edge-3, always: true}, {after: 6.278s, node: edge-1}]}
+  - {at: 36.109551871s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 36.204500709s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 36.211936326s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 36.357986553s, client: typist3, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 36.575238061s, client: typist2, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 8.359s, always: true}]}
+  - {at: 36.593880691s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 36.701500421s, client: kiosk, node: edge-4, append: kiosk, space: default, core: true}
+  - {at: 36.720596418s, client: typist2, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 36.806088032s, client: typist3, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 36.833207515s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 37.062026833s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 8.881s}, {after: 16.861s}]}
+  - {at: 37.104111792s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 636ms}]}
+  - {at: 37.123975359s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 37.142467452s, client: typist1, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 8.324s, node: edge-5}, {after: 15.207s}]}
+  - {at: 37.471921722s, client: typist3, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 37.78273495s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 37.831086518s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.507s, always: true}, {after: 8.248s}]}
+  - {at: 37.868585657s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.934s, node: edge-1}, {after: 15.233s, node: edge-4}]}
+  - {at: 38.28366351s, client: typist2, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 38.389540906s, client: typist3, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.255s, always: true}, {after: 9.9s}]}
+  - {at: 38.50407326s, client: typist1, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 8.643s}, {after: 10.207s, always: true}]}
+  - {at: 38.514832664s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 38.696805082s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 38.831002777s, client: typist3, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 38.987622249s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 1.203s}, {after: 7.279s}]}
+  - {at: 39.232128361s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 39.523845423s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 39.612282723s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 3.979s}, {after: 6.671s, node: edge-3}]}
+  - {at: 39.750102053s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 39.783718832s, client: typist3, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 4.011s}]}
+  - {at: 39.826207877s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 39.828014398s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 40.013465925s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 40.044918685s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.293s, node: edge-4, always: true}]}
+  - {at: 40.116936472s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 40.215383021s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 40.28767315s, client: typist3, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 40.644642461s, client: typist3, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 40.898781405s, client: typist3, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 40.907556373s, client: typist3, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.504s, always: true}]}
+  - {at: 40.992804722s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 41.193190855s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 41.245667533s, client: typist3, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 41.467161846s, client: typist3, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 7.966s}, {after: 10.153s, node: edge-5, always: true}]}
+  - {at: 41.469768529s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 41.550172795s, client: typist2, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 4.982s}]}
+  - {at: 41.667306644s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 41.677473634s, client: typist3, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 8.126s, node: edge-3}]}
+  - {at: 41.852378913s, client: typist2, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 41.86349928s, client: typist3, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 41.892181564s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 41.92057347s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 41.951689794s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 42.008565966s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 42.132162734s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 42.310372028s, client: typist2, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 42.455927722s, client: typist2, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 42.743796877s, client: typist3, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 42.864008724s, client: typist3, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 42.864775458s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 42.880354058s, client: typist3, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 42.947711659s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 43.414078572s, client: typist2, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 43.575936896s, client: typist3, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 43.668826451s, client: typist3, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.576s, always: true}, {after: 17.309s}]}
+  - {at: 43.728552304s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 43.74795927s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 43.876063187s, client: typist3, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 3.761s, node: edge-4, always: true}, {after: 8.837s}]}
+  - {at: 44.115040154s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 44.55040263s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.005s, node: edge-1}]}
+  - {at: 44.768221926s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 44.928317269s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.453s}]}
+  - {at: 44.989838823s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 639ms, always: true}]}
+  - {at: 45.04400659s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 45.142105725s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 45.217368995s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 45.401310148s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.268s, node: edge-3}, {after: 8.241s, node: edge-5}]}
+  - {at: 45.490102995s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 45.497939045s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 45.69141309s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 2.541s, always: true}, {after: 9.378s, node: edge-5}]}
+  - {at: 45.704745268s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 45.876645695s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.866s, node: edge-1, always: true}]}
+  - {at: 46.009565821s, client: typist3, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 46.076714405s, client: typist3, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 46.101669797s, client: typist1, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 5.083s}]}
+  - {at: 46.155771886s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 46.320644858s, client: typist3, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 46.384047083s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 1.292s, node: edge-2}]}
+  - {at: 46.494684392s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 46.631816513s, client: typist3, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 46.652214409s, client: typist2, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 3.958s}]}
+  - {at: 46.709132533s, client: typist3, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 46.720982246s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 46.895445477s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 46.966342608s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 47.029201942s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 47.044780566s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 47.284814012s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 47.380872843s, client: typist3, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 47.495007925s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 47.578123588s, client: typist2, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 443ms, always: true}, {after: 983ms}]}
+  - {at: 47.773236393s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 47.993047573s, client: typist1, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 6.397s, node: edge-3}]}
+  - {at: 48.061977956s, client: typist3, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 48.087895136s, client: typist2, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 1.02s, node: edge-5}, {after: 2.977s, node: edge-2}]}
+  - {at: 48.107186113s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 48.19745979s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 48.241568624s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 48.298683081s, client: typist3, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 48.405795732s, client: typist2, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 7.635s, node: edge-1}, {after: 16.33s, always: true}]}
+  - {at: 48.426045285s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 48.736246611s, client: typist3, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.262s}]}
+  - {at: 48.875624921s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 48.92390099s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.679s}, {after: 10.375s, node: edge-3, always: true}]}
+  - {at: 48.971373046s, client: typist3, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 8.538s}]}
+  - {at: 48.99733208s, client: typist3, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 49.054875324s, client: typist3, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 49.207664814s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 49.575284305s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 8.822s}, {after: 13.089s, always: true}]}
+  - {at: 50.048153402s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.659s}]}
+  - {at: 50.459054335s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 50.485792977s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 50.569554473s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 50.697173444s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 50.713890028s, client: typist1, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 401ms, node: edge-4, always: true}]}
+  - {at: 50.719546885s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 50.841908722s, client: typist2, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 4.607s, node: edge-4, always: true}]}
+  - {at: 50.986551031s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 51.001552587s, client: typist3, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 51.024543778s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 51.024672337s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.07s, node: edge-3}]}
+  - {at: 51.249056247s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 51.381749868s, client: typist3, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 51.557058885s, client: typist3, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 51.577236829s, client: typist3, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 51.603161362s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.026s, node: edge-2}, {after: 7.935s, node: edge-2}]}
+  - {at: 51.646280076s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 51.680487247s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 51.864211628s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 52.309074354s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 52.483380929s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 52.518880723s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.679s, always: true}, {after: 10.293s, node: edge-2}]}
+  - {at: 52.566543144s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 52.620311652s, client: typist3, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 52.661038988s, client: typist3, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 52.711457084s, client: typist3, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 52.724684768s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 52.849795014s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.015s}, {after: 8.769s}]}
+  - {at: 52.877393451s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 52.967490473s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 53.023389072s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 53.171880509s, client: typist3, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 53.221063805s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 53.309682098s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 53.623453326s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 53.767613242s, client: typist3, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 5.15s}, {after: 8.504s}]}
+  - {at: 53.837737883s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 53.883259703s, client: typist3, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.961s}, {after: 15.331s}]}
+  - {at: 53.936598391s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 53.983031267s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 54.292882684s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 5.442s}, {after: 8.189s}]}
+  - {at: 54.398795563s, client: typist3, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 54.443406304s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 54.505091692s, client: typist3, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 54.530770224s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.971s}, {after: 6.434s}]}
+  - {at: 54.701185038s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 54.726339157s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 55.19555838s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 55.196682631s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 55.208058472s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 4.916s, node: edge-2, always: true}, {after: 11.116s, node: edge-2}]}
+  - {at: 55.22125792s, client: typist3, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 55.448369877s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 55.514298199s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 55.661702366s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 55.71466783s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 55.785857493s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 56.55174692s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 56.595110872s, client: typist3, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 56.604443841s, client: typist3, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 56.919421307s, client: typist3, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 57.031364161s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 57.052031032s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 57.13792245s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 57.240219932s, client: typist3, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 6.709s, node: edge-2}]}
+  - {at: 57.362362316s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 57.45972972s, client: typist3, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 57.479073037s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 57.517641371s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 57.554740418s, client: typist3, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 57.554873201s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.502s, node: edge-2}, {after: 11.218s}]}
+  - {at: 57.613353388s, client: typist3, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 7.862s}]}
+  - {at: 57.728324488s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 57.857109317s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 57.887477321s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 57.912111597s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 58.048717276s, client: typist3, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 58.062751728s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 58.076327783s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.787s}]}
+  - {at: 58.094855191s, client: typist3, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 58.115424268s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 58.129482242s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 58.236547167s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 58.454645956s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 58.780705401s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 58.858362963s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 58.933117667s, client: typist2, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 59.050575347s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 59.101294086s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 59.157069699s, client: typist3, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 59.202824984s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 59.247343615s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 59.539842673s, client: typist2, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 1.514s}]}
+  - {at: 59.664847117s, client: typist2, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 2.261s, node: edge-3}, {after: 5.59s, node: edge-1}]}
+  - {at: 59.684496201s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 59.895631295s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.479s}]}
+  - {at: 1m0.095470935s, client: typist3, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m0.102036733s, client: typist2, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 5.906s}]}
+  - {at: 1m0.174307292s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.016s}, {after: 6.443s}]}
+faults:
+  - {at: 1.099625827s, for: 33.601874594s, partition: {nodes: [edge-3, edge-4]}}
+  - {at: 3.453415132s, for: 2.387686504s, stop: {nodes: [edge-5]}}
+  - {at: 15.380650188s, for: 720.286014ms, crash: {nodes: [core-1]}}
+  - {at: 17.843558082s, for: 2.51017674s, stop: {nodes: [edge-5]}}
+  - {at: 22.510964381s, for: 10.988352034s, partition: {nodes: [edge-1, edge-2, edge-3, edge-4, edge-5], from: [core-1, core-2, core-3]}}
+  - {at: 28.134938679s, for: 1.81949063s, clock_step: {nodes: [core-3], by: -58m36.85862267s}}
+  - {at: 30.026965632s, for: 17.630668471s, partition: {nodes: [edge-2, edge-3, edge-4, edge-5], from: [core-1, core-2, core-3]}}
+  - {at: 33.638498852s, leave: {nodes: [edge-3]}}
+  - {at: 34.701500421s, for: 25.701261656s, degrade: {nodes: [edge-4], delay: 217.441094ms, jitter: 0s, bandwidth: 37945B/s}}
+  - {at: 37.220243046s, leave: {nodes: [edge-1, edge-2, edge-3, edge-4, edge-5]}}
+  - {at: 38.608354539s, for: 22.10691225s, partition: {nodes: [edge-1, edge-2, edge-3, edge-4, edge-5], from: [core-1, core-2, core-3]}}
+  - {at: 38.99188947s, for: 2.664835666s, stop: {nodes: [edge-5]}}
+  - {at: 39.766496833s, clock_step: {nodes: [core-3], by: 58m36.85862267s}}
+  - {at: 50.589927838s, for: 11.065762695s, crash: {nodes: [edge-2]}}
+  - {at: 51.256981877s, for: 1.296351479s, stop: {nodes: [edge-5]}}
+  - {at: 52.346042342s, for: 1s, restore: {nodes: [edge-5], ago: 3s, silent: true, memory: true}}
+  - {at: 56.534527388s, for: 2.658625954s, stop: {nodes: [edge-5]}}
+  - {at: 58.572767715s, for: 20.112426486s, partition: {nodes: [edge-5]}}
+  - {at: 59.559140175s, for: 1.406253614s, stop: {nodes: [edge-5]}}
+expect: {converge: true}

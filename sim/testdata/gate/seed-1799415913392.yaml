@@ -1,0 +1,323 @@
+# Found: a version that covered a reused number lost its word on all other messages too.
+drawn: true
+name: ""
+shows: ""
+length: 1m7.692393266s
+settle: 4m
+required: 0
+messages: true
+spread_leaders: true
+ahead_ops: 1
+wide: 2
+erase_within: 14.360888692s
+mixed: 64
+timing: {}
+nodes:
+  - {core: core-1, drift: -31ppm}
+  - {core: core-2, drift: 16.75ppm}
+  - {core: core-3, drift: -48.5ppm}
+  - {edge: edge-1, guests: 13.657747744s, drift: 20.5ppm, ntp: true}
+  - {edge: edge-2, guests: 55.969832257s, drift: -20.25ppm}
+  - {edge: edge-3, drift: 2.5ppm, ntp: true}
+  - {edge: edge-4, drift: -27.75ppm, clock: -8h27m17.719316371s}
+  - {edge: edge-5, spaces: ["*"], drift: -39ppm, ntp: true}
+links:
+  default: {delay: 87.751536ms, jitter: 24.304379ms, loss: 3.96585441877561%, corrupt: 0.6299105734530628%}
+time: {poll: 1.063398269s, servers: [{name: ntp-1, delay: 16.980004ms, jitter: 16.980004ms, conduct: lying, by: -12.45228ms}, {name: ntp-2, delay: 83.25208ms, jitter: 83.25208ms}, {name: ntp-3, delay: 129.8459ms, jitter: 4.916903ms}]}
+workload: {clients: 6, sessions: 1, every: 301.41611ms, batch: 2, spaces: [default, store-42], roam: 14.104205456576221%, same: 90%, keyed: 93.39840125706275%, core: 50%, reply: 24.034733913241768%, after: 100%, mix: {append: 50, edit: 5, redact: 12, patch: 15, add: 6, insert: 4, remove: 2, move: 3, read: 12, changes: 1}, at_cores: true, nodes: [edge-5, edge-4]}
+calls:
+  - {at: 7.249764765s, client: pile, node: edge-5, open: before-the-pile, space: default, keyed: true}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-0, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-1, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-2, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-3, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-4, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-5, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-6, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-7, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-8, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-9, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-10, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-11, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-12, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-13, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-14, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-15, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-16, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-17, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-18, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-19, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-20, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-21, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-22, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-23, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-24, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-25, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-26, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-27, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-28, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-29, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-30, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-31, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-32, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-33, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-34, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-35, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-36, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-37, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-38, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-39, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-40, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-41, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-42, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-43, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-44, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-45, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-46, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-47, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-48, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-49, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-50, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-51, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-52, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-53, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-54, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-55, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-56, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-57, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-58, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-59, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-60, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-61, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-62, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-63, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-64, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-65, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-66, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-67, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-68, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-69, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-70, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-71, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-72, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-73, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-74, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-75, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-76, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-77, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-78, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-79, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-80, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-81, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-82, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-83, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-84, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-85, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-86, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-87, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-88, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-89, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-90, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-91, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-92, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-93, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-94, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-95, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-96, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-97, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-98, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-99, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-100, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-101, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-102, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-103, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-104, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-105, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-106, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-107, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-108, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-109, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-110, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-111, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-112, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-113, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-114, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-115, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-116, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-117, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-118, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-119, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-120, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-121, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-122, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-123, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-124, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-125, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-126, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-127, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-128, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-129, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-130, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-131, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-132, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-133, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-134, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-135, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-136, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-137, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-138, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-139, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-140, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-141, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-142, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-143, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-144, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-145, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-146, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-147, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-148, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-149, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-150, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-151, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-152, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-153, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-154, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-155, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-156, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-157, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-158, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-159, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-160, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-161, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-162, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-163, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-164, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-165, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-166, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-167, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-168, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-169, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-170, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-171, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-172, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-173, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-174, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-175, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-176, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-177, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-178, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-179, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-180, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-181, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-182, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-183, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-184, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-185, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-186, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-187, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-188, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-189, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-190, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-191, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-192, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-193, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-194, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-195, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-196, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-197, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-198, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-199, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-200, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-201, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-202, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-203, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-204, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-205, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-206, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-207, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-208, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-209, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-210, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-211, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-212, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-213, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-214, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-215, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-216, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-217, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-218, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-219, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-220, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-221, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-222, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-223, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-224, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-225, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-226, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-227, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-228, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-229, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-230, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-231, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-232, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-233, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-234, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-235, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-236, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-237, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-238, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-239, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-240, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-241, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-242, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-243, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-244, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-245, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-246, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-247, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-248, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-249, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-250, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-251, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-252, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-253, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-254, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-255, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-256, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-257, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-258, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-259, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-260, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-261, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-262, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-263, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-264, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-265, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-266, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-267, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-268, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-269, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-270, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-271, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-272, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-273, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-274, space: default, keyed: true, ttl: 5s}
+  - {at: 11.249764765s, client: pile, node: edge-5, open: pile-275, space: default, keyed: true, ttl: 5s}
+faults:
+  - {at: 10.249764765s, for: 20s, partition: {nodes: [edge-5]}}
+  - {at: 10.249764765s, for: 500ms, restore: {nodes: [edge-5], ago: 4s, memory: true, no_rtc: true}}
+  - {at: 11.716207791s, for: 13.428873509s, stream_loss: {nodes: [core-1, core-2, core-3], count: 93}}
+  - {at: 20.249764765s, for: 30s, stop: {nodes: [core-1, edge-1]}}
+  - {at: 20.721738158s, for: 652.426124ms, crash: {nodes: [edge-4]}}
+  - {at: 21.371646773s, for: 879.286586ms, crash: {nodes: [edge-5]}}
+  - {at: 21.68141579s, for: 792.96011ms, crash: {nodes: [edge-5]}}
+  - {at: 27.532576894s, for: 700.840507ms, stop: {nodes: [edge-4]}}
+  - {at: 31.104919959s, for: 686.69907ms, stop: {nodes: [edge-5]}}
+  - {at: 36.742560313s, for: 383.13837ms, stop: {nodes: [edge-4]}}
+  - {at: 37.222760252s, for: 991.694429ms, crash: {nodes: [edge-5]}}
+  - {at: 40.030326255s, for: 953.531442ms, stop: {nodes: [edge-5]}}
+  - {at: 40.734109781s, for: 177.030988ms, crash: {nodes: [edge-5]}}
+  - {at: 47.16490591s, for: 9.254479559s, partition: {nodes: [edge-5]}}
+  - {at: 47.676176043s, for: 32.442052585s, clone: {nodes: [edge-5], ago: 1.819058995s, silent: true, memory: true, no_rtc: true}}
+  - {at: 1m0.507591631s, for: 20.613121509s, bit_flip: {nodes: [edge-3], class: session}}
+expect: {converge: true}

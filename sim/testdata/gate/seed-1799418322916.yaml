@@ -1,0 +1,269 @@
+# Found: a second edge carried its retry of a redacted message to the next session, with the text.
+drawn: true
+name: ""
+shows: ""
+length: 1m16.205212731s
+settle: 4m
+required: 0
+messages: false
+spread_leaders: true
+whole_spaces: true
+wide: 1
+retention: 8.584950885s
+mixed: 103
+files: 14
+labels: 28
+rollouts: 4
+timing: {}
+nodes:
+  - {core: core-1, drift: -45.75ppm}
+  - {core: core-2, drift: 47.25ppm}
+  - {core: core-3, drift: -15.25ppm}
+  - {edge: edge-1, spaces: ["*"], drift: 9.25ppm, clock: -262.86497ms, site: yard}
+  - {edge: edge-2, guests: 21.289240454s, drift: -11.75ppm, compress: true, site: yard}
+  - {edge: edge-3, drift: 42.25ppm, site: yard}
+  - {edge: edge-4, guests: 29.90322834s, drift: 21.75ppm, ntp: true, compress: true, site: yard}
+  - {edge: edge-5, guests: 59.550273487s, drift: -37.75ppm, ntp: true, site: yard}
+links:
+  default: {delay: 4.751619ms, jitter: 629.211µs}
+time: {poll: 1.027749223s, servers: [{name: ntp-2, delay: 23.173096ms, jitter: 16.238991ms, conduct: lying, by: -10h30m38.213266653s, for: 16.516538816s}, {name: ntp-1, delay: 17.510435ms, jitter: 16.372278ms, conduct: lying, by: -10h30m38.213266653s, for: 16.516538816s}, {name: ntp-3, delay: 29.75653ms, jitter: 20.209284ms, conduct: lying, by: -10h30m38.213266653s, for: 16.516538816s}]}
+workload: {clients: 5, sessions: 4, every: 1.174711098s, batch: 4, spaces: [default, store-42], roam: 7.487452078404495%, same: 75.60860695447511%, keyed: 50.38045176529419%, core: 39.11004341599906%, large: 3.139668568641139%, after: 100%, mix: {open: 6, append: 50, redact: 1, add: 6, move: 6, read: 12, changes: 1}, ttl: 5.22206289s}
+calls:
+  - {at: 274.085113ms, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 559.949329ms, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 584.470345ms, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 783.312684ms, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 139ms}]}
+  - {at: 845.587181ms, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1.49878291s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.491s}, {after: 5.1s, always: true}]}
+  - {at: 1.5638884s, client: typist2, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 7.29s}, {after: 15.542s, node: edge-1, always: true}]}
+  - {at: 2.080259034s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.694s}]}
+  - {at: 2.098570219s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 2.692649533s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 2.766327697s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 4.163545848s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 4.201119298s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 4.491957496s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.149s}]}
+  - {at: 4.492349342s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.315s, always: true}]}
+  - {at: 5.407047253s, client: age, node: edge-5, open: day-5407, space: default}
+  - {at: 6.03448332s, client: typist2, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 6.407047253s, client: age, node: edge-5, open: day-6407, space: default}
+  - {at: 6.660178937s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 7.407047253s, client: age, node: edge-5, open: day-7407, space: default}
+  - {at: 7.560887662s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 7.773232994s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 7.784972408s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.231s}]}
+  - {at: 8.207798351s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 8.952486047s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 9.299208475s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 9.407047253s, client: age, node: edge-5, open: day-9407, space: default}
+  - {at: 9.461389059s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 9.679350146s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.457s}, {after: 5.882s}]}
+  - {at: 9.713698396s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 10.407047253s, client: age, node: edge-5, open: day-10407, space: default}
+  - {at: 10.702947649s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 10.94249916s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 11.407047253s, client: age, node: edge-5, open: day-11407, space: default}
+  - {at: 11.761452133s, client: typist2, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 3.09s, node: edge-5}]}
+  - {at: 11.783254931s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 12.263684754s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 12.583937057s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 12.724394985s, client: typist2, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 12.994452944s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 13.685607535s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 14.082988947s, client: typist2, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 6.465s, node: edge-3, always: true}]}
+  - {at: 14.399568211s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.045s}]}
+  - {at: 14.978450679s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 15.139636974s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 15.707278836s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 16.209349162s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 16.3216334s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.561s}, {after: 1.74s}]}
+  - {at: 16.701338529s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.407s, node: edge-2}, {after: 11.93s, always: true}]}
+  - {at: 17.028319208s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 17.495556868s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.141s, node: edge-2, always: true}]}
+  - {at: 18.027203255s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 18.214087774s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 18.314829773s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 18.357176605s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 18.706968513s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 19.400565222s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 19.545068912s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 19.788089754s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.879s}, {after: 13.492s, node: edge-3}]}
+  - {at: 20.086087564s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 20.735443164s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 20.983256077s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 21.719365101s, client: typist2, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 22.385058986s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 22.897961945s, client: typist2, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 24.931305269s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 27.780980525s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 28.521858743s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 28.692873592s, client: typist2, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 28.866513556s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 29.836725671s, client: typist2, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 29.953646454s, client: typist0, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 6.022s}, {after: 10.977s, node: edge-5}]}
+  - {at: 30.508294585s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 30.623327764s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 31.111838626s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 31.559688259s, client: age, node: edge-5, open: day-31559, space: default}
+  - {at: 31.863190407s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.762s, node: edge-5}, {after: 11.234s, always: true}]}
+  - {at: 31.956041277s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 32.267579532s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.606s}]}
+  - {at: 32.559688259s, client: age, node: edge-5, open: day-32559, space: default}
+  - {at: 32.784354557s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 32.846600561s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 33.024800328s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 33.149774326s, client: typist1, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 7.06s, node: edge-3, always: true}]}
+  - {at: 33.559688259s, client: age, node: edge-5, open: day-33559, space: default}
+  - {at: 33.990387024s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 34.022530084s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 34.412371909s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 34.477405465s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 34.478147146s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 35.243252783s, client: typist1, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 35.319390908s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 35.567088s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 35.673577165s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 36.453954776s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.18s}, {after: 2.072s}]}
+  - {at: 36.829326384s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 37.287158828s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 37.337687283s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 37.36187779s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 37.829200766s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 38.021715781s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 38.579367097s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 38.778726695s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 39.033410253s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 39.543791596s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 39.691524577s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 39.705294233s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 40.116089349s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 40.641225332s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 40.686326067s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 40.808807336s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 41.14621148s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 42.148290542s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 42.25166699s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 42.419820336s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 42.658499273s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.902s}]}
+  - {at: 43.207394826s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 43.466319336s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 43.806721304s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 44.317507027s, client: typist2, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 5.704s}, {after: 11.75s, node: edge-1, always: true}]}
+  - {at: 44.466971044s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 44.777465665s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 44.799425013s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 44.817044551s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 45.288725609s, client: typist1, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 3.315s}, {after: 9.619s}]}
+  - {at: 46.15992449s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 46.257982958s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 46.947462288s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 46.956927931s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 47.649881375s, client: typist2, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 159ms}, {after: 9.24s}]}
+  - {at: 48.373468437s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 48.981171766s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 49.208815643s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 49.455609174s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 49.671988433s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 50.992030248s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 51.067241889s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 51.122880396s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 51.163305035s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 51.183010845s, client: typist2, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 5.615s, always: true}]}
+  - {at: 51.253691952s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 51.412589695s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 52.104328248s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 52.28858684s, client: typist0, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 8.893s}, {after: 12.537s}]}
+  - {at: 52.473571233s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 52.84014972s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 52.964009813s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 53.097955994s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 53.53323083s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 53.615875957s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 53.667719934s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 54.116587272s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.207s, node: edge-2}, {after: 10.908s}]}
+  - {at: 54.508990071s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 55.01121773s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.309s, node: edge-4}, {after: 4.771s}]}
+  - {at: 55.014457264s, client: typist2, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 4.785s, node: edge-5}]}
+  - {at: 55.055951933s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 55.136527319s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 55.810260249s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 57.049003464s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 57.104841553s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 57.500763212s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.637s}]}
+  - {at: 58.70100579s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 58.717357415s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 58.786825354s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 58.851370233s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m0.031438804s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m0.142672039s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m0.306338688s, client: typist0, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 3.49s, node: edge-4}, {after: 5.929s}]}
+  - {at: 1m0.493141268s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m2.546546851s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m2.63597294s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m2.702090113s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m2.768284647s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m3.383034852s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m3.467195286s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m3.652964954s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m4.091595972s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.026s, node: edge-4}]}
+  - {at: 1m4.261826244s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m5.003418041s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m5.443331265s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m5.508391043s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m5.608213082s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m5.750240196s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m5.762975076s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m5.795944882s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m6.055761679s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m6.418074s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m6.63669993s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m6.996604318s, client: typist0, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 6.777s, always: true}]}
+  - {at: 1m7.89552635s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.98s, node: edge-4}]}
+  - {at: 1m8.287004419s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m8.370192038s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m8.784412705s, client: typist1, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 4.944s, node: edge-4}]}
+  - {at: 1m9.414455857s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m9.438522733s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m9.821272141s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m10.529461108s, client: typist0, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 927ms}, {after: 3.015s, always: true}]}
+  - {at: 1m11.076175711s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m11.094784038s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m11.125797149s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m11.570853927s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m13.043005903s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.555s, always: true}, {after: 8.889s}]}
+  - {at: 1m13.102681633s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m13.193192594s, client: typist1, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 1.662s}]}
+  - {at: 1m13.500513851s, client: typist1, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 1.773s}, {after: 10.619s}]}
+  - {at: 1m13.796315509s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m14.685206718s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.088s, node: edge-2}]}
+  - {at: 1m14.958568911s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m15.050732129s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m15.122901861s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.816s}]}
+  - {at: 1m15.309153226s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m15.696820764s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+faults:
+  - {at: 8.407047253s, for: 629.522156ms, crash: {nodes: [edge-5]}}
+  - {at: 9.752211397s, for: 10.525651591s, partition: {nodes: [edge-5]}}
+  - {at: 11.710507869s, for: 1.069849971s, lose_synced: {nodes: [edge-3], ago: 2.306775045s}}
+  - {at: 12.787911863s, for: 776.452586ms, stop: {nodes: [edge-1]}}
+  - {at: 14.996395161s, for: 6.588163567s, pause: {nodes: [edge-5]}}
+  - {at: 16.516538816s, for: 59.688673915s, partition: {nodes: [edge-1]}}
+  - {at: 19.277862988s, for: 20.649194921s, crash: {nodes: [edge-5]}}
+  - {at: 19.277862988s, for: 1.091247437s, crash: {nodes: [edge-3]}}
+  - {at: 22.393509545s, for: 3.457038568s, degrade: {nodes: [core-3, edge-5], to: [core-1], direction: to, delay: 545.029085ms, jitter: 719.700145ms, loss: {chance: 2.693060968122185%, correlation: 26.88648548006436%, keep_mean: true}, bandwidth: 87408B/s}}
+  - {at: 23.871476353s, for: 5.378878747s, flap: {nodes: [core-3, edge-5], up: 4.370673678s, down: 5.559340335s}}
+  - {at: 26.505574914s, for: 819.924444ms, crash: {nodes: [edge-4]}}
+  - {at: 29.559688259s, for: 5s, partition: {nodes: [edge-5]}}
+  - {at: 30.559688259s, for: 100ms, restore: {nodes: [edge-5], ago: 26.152641006s, silent: true, memory: true}}
+  - {at: 38.343563839s, for: 418.711636ms, crash: {nodes: [edge-5]}}
+  - {at: 39.272244414s, for: 3.780053393s, partition: {nodes: [edge-2, edge-3, edge-5], from: [core-1, core-2, core-3]}}
+  - {at: 44.500406973s, for: 29.998664633s, partition: {nodes: [edge-1, edge-2, edge-3, edge-4, edge-5], from: [core-1, core-2, core-3]}}
+  - {at: 57.105822643s, for: 707.946373ms, stop: {nodes: [edge-1]}}
+  - {at: 1m1.777524715s, for: 24.675766237s, partition: {nodes: [edge-5]}}
+  - {at: 1m2.533135633s, for: 357.442983ms, crash: {nodes: [edge-1]}}
+  - {at: 1m4.060186699s, for: 1s, restore: {nodes: [core-2], ago: 41.514738071s}}
+  - {at: 1m5.251373832s, for: 612.514454ms, crash: {nodes: [core-1]}}
+  - {at: 1m6.856449647s, for: 24.88561426s, wipe_streams: {nodes: [core-2], ago: 3.972558183s}}
+  - {at: 1m6.996860416s, for: 176.72118ms, stop: {nodes: [edge-3]}}
+  - {at: 1m12.704097857s, for: 933.985193ms, stop: {nodes: [edge-5]}}
+expect: {converge: true}

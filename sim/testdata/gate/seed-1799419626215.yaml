@@ -1,0 +1,298 @@
+# Found: a write was answered at level local, because its edge took a new origin while it waited for the core.
+drawn: true
+name: ""
+shows: ""
+length: 2m7.822208638s
+settle: 4m
+required: 0
+messages: false
+pack_frames: true
+ahead_ops: 1
+wide: 3
+mixed: 74
+files: 12
+labels: 34
+timing: {}
+nodes:
+  - {core: core-1, drift: -40.25ppm}
+  - {core: core-2, drift: 42ppm, join: 16.068860748s}
+  - {core: core-3, drift: 1ppm, join: 16.068860748s}
+  - {edge: edge-1, spaces: ["*"], drift: -44ppm, ntp: true, compress: true, site: kiosk}
+  - {edge: edge-2, spaces: ["*"], drift: 14.5ppm}
+  - {edge: edge-3, drift: 44.75ppm, clock: -34.606513869s, ntp: true}
+  - {edge: edge-4, spaces: ["*"], drift: -35.75ppm, clock: -18275h44m15.559478711s, site: kiosk}
+  - {edge: edge-5, spaces: ["*"], drift: 40.25ppm, ntp: true}
+links:
+  default: {delay: 147.699316ms, jitter: 41.362204ms, loss: 9.201817763504344%}
+time: {poll: 6.646715901s, servers: [{name: ntp-1, delay: 29.527707ms, jitter: 26.875267ms, conduct: lying, by: 9h16m7.182375907s, for: 26.467923583s}]}
+workload: {clients: 5, sessions: 6, every: 1.05266426s, batch: 1, roam: 13.383211975022238%, same: 22.70839651976957%, keyed: 35.483326525622505%, if_match: 6.600202404618724%, core: 30.8342970458106%, reply: 38.72223253394686%, after: 50%, mix: {open: 3, append: 50, add: 6, remove: 24, read: 12, changes: 1}}
+calls:
+  - {at: 582.955574ms, client: typist3, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 775.6666ms, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 903.606788ms, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1.013537178s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.304s}]}
+  - {at: 2.078421451s, client: typist3, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 2.445142974s, client: typist2, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 2.563690695s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 2.765183913s, client: typist3, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 2.778073223s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 2.833549487s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 2.924870069s, client: typist3, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 2.936730039s, client: typist3, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 3.597431598s, client: typist3, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 3.765808502s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 3.919341283s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 4.004211598s, client: typist2, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 7.256s}]}
+  - {at: 5.772972181s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 6.197720015s, client: typist3, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 6.649275996s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 7.095635939s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.501s}]}
+  - {at: 7.118160913s, client: typist3, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.303s}]}
+  - {at: 7.213894491s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 7.519947953s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 7.830105085s, client: typist3, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 7.996655539s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 8.427608342s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 8.549599786s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 8.669628289s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 8.911089395s, client: typist2, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 1.632s}]}
+  - {at: 8.997106596s, client: typist3, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 9.236076454s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 9.494338641s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 10.651991758s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 10.99154736s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 11.010369015s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 11.488148284s, client: typist1, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 6.719s, node: edge-2}]}
+  - {at: 11.763147001s, client: typist2, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 7.352s}, {after: 8.663s, node: edge-3}]}
+  - {at: 11.767532968s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 12.005945169s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 12.439343057s, client: typist0, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 3.223s, node: edge-3}]}
+  - {at: 12.461752939s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 12.9856325s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 13.026485047s, client: typist1, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 2.774s}, {after: 9.884s}]}
+  - {at: 13.621190972s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 13.662449141s, client: typist3, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 13.769079498s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 13.961451972s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 14.206726892s, client: typist3, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 14.233471236s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 16.000041185s, client: typist3, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 16.072558646s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 16.202855596s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 16.370475513s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.792s}, {after: 12.77s}]}
+  - {at: 16.599162963s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 16.755278751s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 17.135131972s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.484s}, {after: 3.82s}]}
+  - {at: 17.229811438s, client: typist2, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 17.560828331s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 18.111144283s, client: typist1, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 6.469s}]}
+  - {at: 18.170590247s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 18.212379826s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 18.396457354s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 18.727798125s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 19.133188782s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 19.868788853s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 20.425446641s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 20.458226199s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.644s}, {after: 9.672s}]}
+  - {at: 20.856912855s, client: typist2, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 21.435662011s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 21.524992492s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 21.550126693s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 22.37989688s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 22.775417396s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 23.118421279s, client: typist3, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 811ms}, {after: 9.238s, always: true}]}
+  - {at: 23.43313111s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 23.440856973s, client: typist3, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.161s}, {after: 8.774s}]}
+  - {at: 23.482274903s, client: typist2, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 23.575703366s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.215s}]}
+  - {at: 23.684321807s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 24.014273851s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 24.272977131s, client: typist2, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 24.353860579s, client: typist3, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 24.977927478s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 25.287113873s, client: typist2, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 25.321913662s, client: typist3, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 25.40548826s, client: typist3, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.438s}, {after: 15s, node: edge-3}]}
+  - {at: 25.491718934s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 26.332326237s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 26.407542428s, client: typist3, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 26.928054607s, client: typist3, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 6.806s, node: edge-4}]}
+  - {at: 28.237827318s, client: typist0, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 6.844s, node: edge-3}, {after: 10.891s}]}
+  - {at: 28.245305664s, client: typist0, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 1.963s}]}
+  - {at: 28.485112639s, client: typist3, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 28.495638359s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 28.797698624s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 28.864633598s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 29.607240603s, client: typist3, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 29.860550557s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 30.130632198s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 30.714647023s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 31.386455225s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.154s, always: true}]}
+  - {at: 31.447974663s, client: typist3, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 31.491367491s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 31.638416764s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 31.760909331s, client: typist3, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 32.293605753s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 32.919457955s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 32.955637369s, client: typist2, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 1.106s}]}
+  - {at: 33.11043964s, client: typist3, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 33.211713658s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 33.308513709s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 33.476279588s, client: typist3, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 33.892473278s, client: typist3, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 2.202s, node: edge-1}]}
+  - {at: 34.071403616s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 34.166790282s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 34.204272976s, client: typist3, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 34.383687508s, client: typist2, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 5.424s}, {after: 6.803s, node: edge-3}]}
+  - {at: 34.472551228s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 34.567808459s, client: typist3, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 34.775289271s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 34.878471111s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 35.428629214s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 35.662867442s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 35.678512482s, client: typist3, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 1.74s, always: true}]}
+  - {at: 35.953658854s, client: typist1, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 7.457s, always: true}]}
+  - {at: 36.062368384s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 36.709077312s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 36.794490142s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 36.80183916s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 36.908573826s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 37.101791158s, client: kiosk, node: edge-1, open: kiosk, space: default}
+  - {at: 37.440215785s, client: typist3, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 37.691517685s, client: typist1, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 2.394s, node: edge-5}, {after: 5.29s}]}
+  - {at: 37.816171542s, client: typist3, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 37.96167256s, client: kiosk, node: edge-1, append: kiosk, space: default, bytes: 3730}
+  - {at: 38.145626703s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 38.512376374s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 38.689768981s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 40.020900519s, client: typist1, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 2.386s}, {after: 6.424s}]}
+  - {at: 40.099624208s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 40.308223405s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 40.882880284s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 40.983459257s, client: typist2, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 6.113s}, {after: 6.605s}]}
+  - {at: 41.097440879s, client: typist1, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 41.215448557s, client: typist3, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 41.21916305s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 41.384198998s, client: typist3, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 41.5789684s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 41.760774662s, client: typist0, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 1.263s}]}
+  - {at: 42.078598314s, client: typist3, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 42.507712779s, client: typist3, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 42.622859732s, client: typist3, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 2.727s, node: edge-4}]}
+  - {at: 43.078165573s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 43.584068595s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 43.654125743s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 43.665288595s, client: typist1, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 4.269s}, {after: 12.013s, always: true}]}
+  - {at: 43.759412283s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 43.985085046s, client: typist3, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 44.387494215s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 44.503960317s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 44.732328659s, client: typist3, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 46.524081607s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.654s, node: edge-3}, {after: 10.736s}]}
+  - {at: 46.881422133s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 46.896842794s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 46.997451093s, client: typist3, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 47.028811068s, client: typist3, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 47.26981471s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 47.897538142s, client: typist2, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 6.819s, always: true}]}
+  - {at: 47.945929481s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 48.034353924s, client: typist1, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 317ms}]}
+  - {at: 48.127919678s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 48.514604197s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 48.796703755s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.583s, node: edge-5}, {after: 10.125s}]}
+  - {at: 49.474763114s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 49.638735865s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 49.711071352s, client: typist3, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 49.719669466s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 49.861545433s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.21s}]}
+  - {at: 49.926081704s, client: typist3, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 49.977955269s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 50.170654654s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.536s, node: edge-4}]}
+  - {at: 50.204790987s, client: typist2, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 4.988s, always: true}, {after: 9.26s, node: edge-5}]}
+  - {at: 50.414039541s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 50.479536288s, client: typist3, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 50.540479819s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.459s}, {after: 12.418s}]}
+  - {at: 50.754349062s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 51.655430275s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 52.69318734s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 53.091548457s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 53.381818151s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.861s}]}
+  - {at: 53.392334154s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 53.427352032s, client: typist3, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 53.54637235s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 53.868732233s, client: typist3, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 4.254s}]}
+  - {at: 54.209800144s, client: typist0, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 8.87s}]}
+  - {at: 54.88361076s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 55.157600542s, client: typist3, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 6.611s, always: true}]}
+  - {at: 55.179860425s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 55.442167231s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 55.625382154s, client: typist3, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 55.650188314s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.566s, always: true}]}
+  - {at: 56.27623444s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 56.470418514s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 56.870728159s, client: typist3, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.494s, node: edge-1}]}
+  - {at: 56.963728153s, client: typist2, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 1.204s, always: true}, {after: 5.894s}]}
+  - {at: 57.004419337s, client: typist3, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 57.042515827s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 57.203090419s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 57.381576074s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 57.661529684s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 57.890079881s, client: typist3, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 58.070964296s, client: typist3, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 58.135707784s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 58.460767891s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 59.035397609s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 59.269612036s, client: typist3, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 59.852629324s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 59.879341911s, client: typist3, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 59.999978128s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m0.072541043s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m0.364802326s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m1.734408906s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 1m1.936676153s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m2.248468753s, client: typist3, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 3.9s}, {after: 7.41s, node: edge-5, always: true}]}
+  - {at: 1m2.307527966s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m2.456001848s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m3.327222566s, client: typist3, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m3.446164255s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m3.531024648s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.004s}]}
+  - {at: 1m3.644446744s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m3.72873356s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m3.935470455s, client: typist3, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m4.153370293s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 1m4.247955504s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.757s, always: true}, {after: 1.892s, node: edge-4, always: true}]}
+  - {at: 1m4.353972835s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m4.38732783s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m4.76986616s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m4.895682092s, client: typist3, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m5.429790904s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 1m5.703911294s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m5.885797118s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.237s}]}
+  - {at: 1m6.098975999s, client: typist3, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m6.205036601s, client: typist3, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 1m6.242119151s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m6.416535759s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m6.595410498s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m6.640012767s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 1m6.948622243s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.404s, node: edge-3}, {after: 14.537s}]}
+  - {at: 1m7.152697246s, client: typist3, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m7.167094576s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.388s, node: edge-5}, {after: 8.572s, always: true}]}
+  - {at: 1m7.430512515s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m7.501711927s, client: typist3, node: edge-4, text: s0, space: default, keyed: true}
+faults:
+  - {at: 0s, for: 1m7.822208638s, slow_disk: {nodes: [core-1, core-2, core-3], by: 1.679870357s}}
+  - {at: 2.75570276s, for: 1m8.692176796s, partition: {nodes: [edge-1, edge-4]}}
+  - {at: 6.716757662s, for: 2.205162061s, partition: {nodes: [core-1, core-2, core-3, edge-1, edge-2, edge-3, edge-4]}}
+  - {at: 12.356339606s, for: 29.578386328s, pause: {nodes: [core-3], suspend: true}}
+  - {at: 20.070273462s, for: 15.648281951s, partition: {nodes: [core-2, core-3, edge-1, edge-2, edge-3, edge-4, edge-5]}}
+  - {at: 24.380097038s, for: 17.237348987s, clog: {nodes: [core-1, core-3, edge-1, edge-2, edge-3, edge-4], direction: from}}
+  - {at: 24.709004588s, for: 33.81987853s, stop: {nodes: [core-3]}}
+  - {at: 26.467923583s, for: 1m41.354285055s, partition: {nodes: [edge-5]}}
+  - {at: 42.6569774s, for: 11.000100115s, partition: {nodes: [core-1, core-2, core-3, edge-1, edge-2, edge-4, edge-5]}}
+  - {at: 45.060320635s, for: 3.529896416s, stop: {nodes: [core-2]}}
+  - {at: 58.879342221s, for: 29.729200975s, crash: {nodes: [core-3]}}
+  - {at: 1m4.345170996s, for: 8.678480856s, disk_full: {nodes: [core-2]}}
+  - {at: 1m5.065678442s, leave: {nodes: [edge-1]}}
+  - {at: 1m11.447879556s, for: 56.374329082s, degrade: {nodes: [edge-4], delay: 358.46609ms, jitter: 0s, bandwidth: 19694B/s}}
+  - {at: 1m11.447879556s, retire: {nodes: [edge-4]}}
+expect: {converge: true}

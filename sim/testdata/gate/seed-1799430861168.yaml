@@ -1,0 +1,237 @@
+# Found: a repair needed old messages, and the damage kept the edge from staying attached to fetch them.
+drawn: true
+name: ""
+shows: ""
+length: 1m14.65527483s
+settle: 4m
+required: 0
+messages: false
+wide: 1
+history: 6.696054321s
+erase_within: 21.752454766s
+mixed: 104
+labels: 37
+timing: {}
+nodes:
+  - {core: core-1, drift: -46.75ppm}
+  - {core: core-2, drift: -34.25ppm}
+  - {core: core-3, drift: 31.75ppm}
+  - {edge: edge-1, spaces: ["*"], drift: -46.5ppm, ntp: true}
+  - {edge: edge-2, spaces: ["*"], drift: 27.75ppm, clock: 517.323893ms, join: 45.963904627s}
+  - {edge: edge-3, spaces: ["*"], drift: -26.5ppm}
+  - {edge: edge-4, spaces: ["*"], drift: 4.5ppm, ntp: true, compress: true}
+  - {edge: edge-5, spaces: ["*"], drift: 38ppm}
+links:
+  default: {delay: 6.745628ms, jitter: 3.908943ms}
+time: {poll: 3.559611022s, servers: [{name: ntp-1, delay: 4.660359ms, jitter: 3.439479ms}, {name: ntp-2, delay: 73.532231ms, jitter: 40.203772ms}, {name: ntp-3, delay: 8.164819ms, jitter: 2.520888ms, loss: 10.180572254848531%}, {name: ntp-4, delay: 12.773501ms, jitter: 6.966594ms, loss: 1.5147449358976038%}]}
+workload: {clients: 2, sessions: 2, every: 2.798917239s, batch: 4, roam: 21.873035681807942%, same: 33.910770026661874%, keyed: 6.662809717557139%, core: 28.989760600363074%, large: 26.85552509386856%, after: 100%, mix: {append: 50, edit: 5, redact: 1, add: 6, remove: 2, move: 3, read: 12, changes: 1}, at_cores: true}
+calls:
+  - {at: 8.359324643s, client: pile, node: edge-1, open: before-the-pile, space: default, keyed: true}
+  - {at: 12.359324643s, client: pile, node: edge-1, open: pile, space: default, keyed: true}
+  - {at: 12.484324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 12.609324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 12.734324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 12.859324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 12.984324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 13.109324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 13.234324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 13.359324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 13.484324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 13.609324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 13.734324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 13.859324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 13.984324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 14.109324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 14.234324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 14.359324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 14.484324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 14.609324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 14.734324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 14.859324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 14.984324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 15.109324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 15.234324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 15.359324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 15.484324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 15.609324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 15.734324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 15.859324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 15.984324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 16.109324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 16.234324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 16.359324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 16.484324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 16.609324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 16.734324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 16.859324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 16.984324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 17.109324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 17.234324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 17.359324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 17.484324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 17.609324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 17.734324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 17.859324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 17.984324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 18.109324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 18.234324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 18.359324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 18.484324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 18.609324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 18.734324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 18.859324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 18.984324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 19.109324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 19.234324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 19.359324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 19.484324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 19.609324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 19.734324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 19.859324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 19.984324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 20.109324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 20.234324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 20.359324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 20.484324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 20.609324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 20.734324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 20.859324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 20.984324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 21.109324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 21.234324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 21.359324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 21.484324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 21.609324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 21.734324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 21.859324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 21.984324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 22.109324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+  - {at: 22.234324643s, client: pile, node: edge-1, append: pile, space: default, keyed: true}
+faults:
+  - {at: 8.864107059s, for: 1.693150851s, bit_flip: {nodes: [edge-4], class: session}}
+  - {at: 10.060347476s, for: 9.822288642s, bit_flip: {nodes: [edge-4], class: session}}
+  - {at: 11.359324643s, for: 20s, partition: {nodes: [edge-1]}}
+  - {at: 11.359324643s, for: 500ms, restore: {nodes: [edge-1], ago: 4s, memory: true, no_rtc: true}}
+  - {at: 12.421824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 12.546824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 12.671824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 12.796824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 12.921824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 13.046824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 13.171824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 13.296824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 13.421824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 13.546824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 13.671824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 13.796824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 13.921824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 14.046824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 14.171824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 14.296824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 14.421824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 14.546824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 14.671824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 14.796824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 14.921824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 15.046824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 15.171824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 15.296824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 15.421824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 15.546824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 15.671824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 15.796824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 15.921824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 16.046824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 16.171824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 16.296824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 16.421824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 16.546824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 16.671824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 16.715972245s, for: 365.524735ms, crash: {nodes: [core-1]}}
+  - {at: 16.796824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 16.886153469s, for: 869.853057ms, crash: {nodes: [edge-1]}}
+  - {at: 16.921824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 17.046824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 17.171824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 17.296824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 17.421824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 17.546824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 17.671824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 17.796824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 17.921824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 18.046824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 18.171824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 18.296824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 18.348510342s, for: 3.659276868s, bit_flip: {nodes: [edge-3], class: op}}
+  - {at: 18.421824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 18.546824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 18.671824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 18.796824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 18.921824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 19.046824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 19.171824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 19.296824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 19.421824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 19.546824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 19.671824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 19.796824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 19.857171513s, for: 10.331909353s, partition: {nodes: [edge-2]}}
+  - {at: 19.921824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 20.046824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 20.129455082s, for: 8.251738828s, crash: {nodes: [core-3]}}
+  - {at: 20.171824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 20.296824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 20.421824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 20.546824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 20.671824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 20.796824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 20.921824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 21.046824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 21.171824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 21.296824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 21.359324643s, for: 30s, stop: {nodes: [core-1, edge-2]}}
+  - {at: 21.421824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 21.546824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 21.671824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 21.796824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 21.921824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 22.046824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 22.171824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 22.296824643s, for: 31.25ms, stop: {nodes: [edge-1]}}
+  - {at: 22.89273206s, for: 1.771631075s, partition: {nodes: [core-1, core-3, edge-1], from: [edge-2]}}
+  - {at: 23.234782147s, for: 10.631881906s, bit_flip: {nodes: [edge-4], class: session}}
+  - {at: 25.626703706s, for: 442.843378ms, bit_flip: {nodes: [edge-1], class: session}}
+  - {at: 26.904373417s, for: 1.606419487s, bit_flip: {nodes: [core-1], class: op}}
+  - {at: 26.95957399s, for: 10.575004935s, bit_flip: {nodes: [edge-4], class: session}}
+  - {at: 27.479649994s, for: 3.352174483s, partition: {nodes: [core-1, core-2, core-3, edge-1, edge-2, edge-4, edge-5], from: [edge-3], direction: from}}
+  - {at: 29.189080866s, for: 15.683610763s, crash: {nodes: [edge-2]}}
+  - {at: 29.189080866s, for: 676.160012ms, crash: {nodes: [edge-1]}}
+  - {at: 29.660899344s, for: 13.007287003s, bit_flip: {nodes: [edge-4], class: op}}
+  - {at: 30.362458017s, for: 18.385069287s, crash: {nodes: [core-3]}}
+  - {at: 33.190983242s, for: 5.462623974s, crash: {nodes: [edge-4]}}
+  - {at: 33.663156926s, for: 10.025608602s, partition: {nodes: [core-1, core-2, core-3, edge-1, edge-2]}}
+  - {at: 35.274698948s, for: 33.732443822s, bit_flip: {nodes: [edge-2], class: op}}
+  - {at: 35.637228622s, for: 563.935696ms, bit_flip: {nodes: [edge-5], class: session}}
+  - {at: 36.696115181s, for: 36.853945499s, bit_flip: {nodes: [edge-1], class: session}}
+  - {at: 42.888399113s, for: 640.551348ms, crash: {nodes: [core-2]}}
+  - {at: 47.098744879s, for: 8.601547146s, bit_flip: {nodes: [core-1], class: session}}
+  - {at: 47.974595157s, for: 12.731564532s, stream_loss: {count: 65}}
+  - {at: 48.737466382s, for: 27.676946541s, bit_flip: {nodes: [edge-4], class: session}}
+  - {at: 48.763692133s, for: 3.402610502s, bit_flip: {nodes: [edge-1], class: op}}
+  - {at: 49.137023653s, for: 23.373482988s, bit_flip: {nodes: [core-1], class: op}}
+  - {at: 53.380524105s, for: 5.748430427s, bit_flip: {nodes: [core-1], class: any}}
+  - {at: 53.621759489s, for: 662.61317ms, stop: {nodes: [edge-2]}}
+  - {at: 53.708844266s, for: 31.460308301s, clone: {nodes: [edge-5], ago: 4.74276384s, silent: true, memory: true, no_rtc: true}}
+  - {at: 57.35271151s, for: 4.208841575s, bit_flip: {nodes: [edge-3], class: op}}
+  - {at: 58.221499559s, for: 7.953193687s, bit_flip: {nodes: [edge-5], class: session}}
+  - {at: 59.001861683s, for: 6.920579529s, crash: {nodes: [edge-1]}}
+  - {at: 59.974655694s, for: 20.225857335s, slow_disk: {nodes: [edge-1], by: 1.311987428s}}
+  - {at: 1m1.33622804s, for: 3.528518301s, crash: {nodes: [core-3]}}
+  - {at: 1m3.09164911s, for: 1.995831264s, bit_flip: {nodes: [edge-1], class: any}}
+  - {at: 1m5.711063838s, for: 13.351321088s, clog: {nodes: [core-1, core-3, edge-2, edge-3]}}
+  - {at: 1m7.199152925s, for: 181.99321ms, crash: {nodes: [edge-2]}}
+  - {at: 1m9.300130597s, for: 3.738451016s, fsync_error: {nodes: [edge-3]}}
+  - {at: 1m9.341311543s, for: 1.704236685s, partition: {nodes: [core-2, edge-1, edge-4]}}
+  - {at: 1m14.37562952s, for: 470.998518ms, stop: {nodes: [edge-1]}}
+  - {at: 1m14.401532532s, for: 1.591100012s, crash: {nodes: [core-2]}}
+expect: {converge: true}
