@@ -128,12 +128,18 @@ func (l Ledger) Find(dot vclock.Dot) (int, bool) {
 	return slices.BinarySearchFunc(l, dot, func(c StoredClaim, d vclock.Dot) int { return c.Dot.Compare(d) })
 }
 
-// ClaimAt reads the op at dot, if it is a claim in this session and held covers it.
+// ClaimAt reads the op at dot, if it is a claim in this session and held covers it. held may cover ops that the session
+// lacks, because the node has given up waiting for them. Such an op is no claim.
 func ClaimAt(r Reader, space, session string, held vclock.Vector, dot vclock.Dot) (Claim, bool, error) {
 	if !held.Covers(dot) {
 		return Claim{}, false, nil
 	}
 	op, _, err := CoveredOp(r, space, session, dot)
+	if errors.Is(err, ErrCorrupt) {
+		if applied, unread := Vector(r, space, session); unread == nil && !applied.Covers(dot) {
+			return Claim{}, false, nil
+		}
+	}
 	if err != nil {
 		return Claim{}, false, err
 	}

@@ -273,17 +273,23 @@ func (a *applier) clear(x *session.Remove, note *session.Scrub) error {
 	if err := errors.Join(a.clearLedgers(x), texts.Clear(a.Tx, a.source(), cleared.Seen)); err != nil {
 		return err
 	}
+	mergesAnew := m.HasRepeats
+	if !mergesAnew {
+		if mergesAnew, err = a.lacksCauses(); err != nil {
+			return err
+		}
+	}
 	// A concurrent retry of a removed write goes too. HasRepeats does not tell of the retries of text edits.
-	if m.HasRepeats || m.HasTexts {
+	if mergesAnew || m.HasTexts {
 		if first, err = a.firstSlotOf(a.before, cleared.Seen); err != nil {
 			return err
 		}
 		note.From = min(note.From, first)
 	}
-	if !m.HasRepeats {
+	if !mergesAnew {
 		return a.clearContext(deps.Covers)
 	}
-	// What a removed retry had replaced counts again.
+	// A removed retry, or a write whose causes the author lacked, may have replaced a write that stays. That one counts again.
 	if err := a.clearContext(func(vclock.Dot) bool { return true }); err != nil {
 		return err
 	}
@@ -296,6 +302,37 @@ func (a *applier) clear(x *session.Remove, note *session.Scrub) error {
 		}
 		return nil
 	})
+}
+
+// lacksCauses reports whether the op's author had seen an op without an applied op that precedes it. That happens if
+// the author's session had holes. It reads the last op that the author had seen of each origin.
+func (a *applier) lacksCauses() (bool, error) {
+	unseen := a.before.Beyond(a.Op.Deps)
+	if unseen.IsEmpty() {
+		return false, nil
+	}
+	for origin, seq := range a.Op.Deps.All() {
+		last := vclock.Dot{Origin: origin, Seq: min(seq, a.before.At(origin))}
+		if last.Seq == 0 {
+			continue
+		}
+		seen, _, err := session.CoveredOp(a.Tx, a.Op.Space, a.Op.Session, last)
+		if err == nil {
+			err = session.Widen(a.Tx, &seen)
+		}
+		if errors.Is(err, session.ErrHistoryAway) { // its causes are unknown here
+			return true, nil
+		}
+		if err != nil {
+			return false, err
+		}
+		for other := range unseen.All() {
+			if seen.Deps.At(other) > a.Op.Deps.At(other) {
+				return true, nil
+			}
+		}
+	}
+	return false, nil
 }
 
 // firstSlotOf returns a slot before which the log has no op that v covers and since does not.
