@@ -21,7 +21,7 @@ func TestMain(m *testing.M) {
 }
 
 // defaultHistories is the number of drawn histories in a run without CAUSEWAY_DENSE.
-const defaultHistories = 250
+const defaultHistories = 1000
 
 // mostFailures is the number of failed histories after which a run ends.
 const mostFailures = 25
@@ -35,14 +35,15 @@ func TestDrawnHistories(t *testing.T) {
 	first := need.Seed(t) * 1_000_000 // runs with neighbouring seeds share no history
 	reported := map[string]bool{}
 	for i, failures := uint64(0), 0; i < count && failures < mostFailures; i++ {
-		p, further := draw(first+i), lawOf(first+i)
-		failed := run(p, further, nil)
+		p := draw(first + i)
+		o := options{further: []law{furtherLaws[i%uint64(len(furtherLaws))]}, avoidsKnownFaults: true}
+		failed := run(p, o)
 		if failed == nil {
 			continue
 		}
 		failures++
 		p = shrink(p, func(smaller plan) bool {
-			f := run(smaller, further, nil)
+			f := run(smaller, o)
 			return f != nil && f.law == failed.law
 		})
 		fault := fmt.Sprint(failed.law, p.kinds()) // failures that agree in these are probably one fault
@@ -50,7 +51,7 @@ func TestDrawnHistories(t *testing.T) {
 			continue
 		}
 		reported[fault] = true
-		trace, failed := runWithTrace(p, further)
+		trace, failed := runWithTrace(p, o)
 		t.Errorf("history %d breaks the law %q. Its plan:\n\n%v\n%s\n%s", i+1, failed.law, p, trace, shortenNames(failed.text))
 		if flag.Lookup("test.failfast").Value.String() == "true" {
 			return
@@ -58,21 +59,16 @@ func TestDrawnHistories(t *testing.T) {
 	}
 }
 
-// lawOf returns the further law that checks the history of a seed.
-func lawOf(seed uint64) []law {
-	return []law{furtherLaws[seed%uint64(len(furtherLaws))]}
-}
-
-func runWithTrace(p plan, further []law) (string, *failure) {
-	var trace strings.Builder
-	failed := run(p, further, &trace)
-	return shortenNames(trace.String()), failed
+func runWithTrace(p plan, o options) (string, *failure) {
+	o.trace = new(strings.Builder)
+	failed := run(p, o)
+	return shortenNames(o.trace.String()), failed
 }
 
 func TestKeptPlans(t *testing.T) {
 	t.Parallel()
-	forEachPlan(t, "testdata/plans", func(t *testing.T, p plan, _ string) {
-		trace, failed := runWithTrace(p, furtherLaws)
+	forEachPlan(t, "testdata/plans", func(t *testing.T, p plan) {
+		trace, failed := runWithTrace(p, options{further: furtherLaws})
 		t.Log("\n" + trace)
 		if failed != nil {
 			t.Errorf("the plan breaks the law %q: %s", failed.law, shortenNames(failed.text))
@@ -80,8 +76,21 @@ func TestKeptPlans(t *testing.T) {
 	})
 }
 
+// Whoever mends a known fault moves its plan to testdata/plans, and removes its condition from the law.
+func TestKnownFaults(t *testing.T) {
+	t.Parallel()
+	forEachPlan(t, "testdata/known", func(t *testing.T, p plan) {
+		if run(p, options{further: furtherLaws}) == nil {
+			t.Error("the plan passes")
+		}
+		if failed := run(p, options{further: furtherLaws, avoidsKnownFaults: true}); failed != nil {
+			t.Errorf("the plan also breaks the law %q: %s", failed.law, failed.text)
+		}
+	})
+}
+
 // forEachPlan runs a subtest for each plan in a folder.
-func forEachPlan(t *testing.T, folder string, test func(t *testing.T, p plan, text string)) {
+func forEachPlan(t *testing.T, folder string, test func(t *testing.T, p plan)) {
 	files, err := filepath.Glob(filepath.Join(folder, "*.txt"))
 	if err != nil || len(files) == 0 {
 		t.Fatalf("%s has %d plans: %v", folder, len(files), err)
@@ -96,7 +105,7 @@ func forEachPlan(t *testing.T, folder string, test func(t *testing.T, p plan, te
 			if err != nil {
 				t.Fatal(err)
 			}
-			test(t, p, string(text))
+			test(t, p)
 		})
 	}
 }

@@ -145,6 +145,6 @@ func (d *drawer) addStart(first string) {
 // addGap has a further node write something that only one of the others gets before the node vanishes.
 func (d *drawer) addGap(subject []string) {
 	lost := d.nodes
-	kind := d.pick([]string{"say", subject[0]})
+	kind := d.pick(append([]string{"say", subject[0]}, subject...))
 	d.plan = append(d.plan, step{lost, kind, d.IntN(12)}, step{lost - 1, "pull", lost}, step{lost, "vanish", 0})
 }

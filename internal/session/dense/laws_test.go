@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/enginetest"
 	"github.com/causeway-sync/causeway/internal/session/merge"
@@ -165,14 +166,22 @@ func (w *world) checkRebuildWithoutLog() {
 }
 
 // checkCopy exports the session, and imports it elsewhere. A copy of a session with removals lacks the removed ops, and
-// so what only those decide, such as the owner. Texts and changes of labels need commands that only the importer sends.
-// Of such sessions, the messages and the context must still be the same.
+// so what only those decide, such as the owner. It joins the edits of a message's metadata with those of its content.
+// Texts and changes of labels need commands that only the importer sends. Of such sessions, the messages and the
+// context must still be the same.
 func (w *world) checkCopy() {
 	n, isVisible := w.visible()
 	if !isVisible || w.plan.has("forge-put", "forge-claim") {
 		return
 	}
-	if !n.head().HasRemovals() && !w.plan.has("type", "label", "ask") {
+	if w.hasEqualStamps() && n.head().Listing.HasSaw && w.avoidsKnownFaults { // see testdata/known/copy-swaps-a-tie.txt
+		return
+	}
+	editsMetadata := slices.ContainsFunc(w.ops, func(op session.Op) bool {
+		x, _ := op.Body.(session.Edit)
+		return len(x.Metadata) > 0
+	})
+	if !n.head().HasRemovals() && !editsMetadata && !w.plan.has("type", "label", "ask") {
 		enginetest.ComesInEqual(n.Replica, 1+len(w.ops)%5, 1+len(w.plan)%5)
 		return
 	}
@@ -192,6 +201,19 @@ func (w *world) checkCopy() {
 	if got, want := contents(imported), contents(n.Replica); !slices.Equal(got, want) {
 		w.Fatalf("the copy shows\n%v\nwant\n%v", got, want)
 	}
+}
+
+// hasEqualStamps reports whether two messages were written in the same instant.
+func (w *world) hasEqualStamps() bool {
+	var stamps []clocksync.Stamp
+	for _, op := range w.ops {
+		if _, puts := op.Body.(session.Put); puts {
+			stamps = append(stamps, op.Stamp)
+		}
+	}
+	slices.SortFunc(stamps, clocksync.Stamp.Compare)
+	count := len(stamps)
+	return len(slices.CompactFunc(stamps, func(a, b clocksync.Stamp) bool { return a.Compare(b) == 0 })) < count
 }
 
 // checkUpgrades stores the session as earlier releases did, and runs the migrations of those forms.

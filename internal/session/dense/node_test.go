@@ -104,12 +104,15 @@ func (n *node) last(origin vclock.Origin) vclock.Seq {
 // write commits commands as one batch, and returns the answer to the last one, or the refusal.
 func (n *node) write(cmds ...session.Command) (answer writes.Answer, err error) {
 	before := maps.Clone(n.Tx.Values)
-	batch := writes.NewBatch(n.Tx, n.replica, n.now)
+	write := writes.NewBatch(n.Tx, n.replica, n.now).Write
+	if len(cmds) == 1 { // only a single write gets a full answer, which the node keeps for its retries
+		write = func(cmd session.Command) (writes.Answer, error) { return writes.WriteIn(n.Tx, n.replica, n.now, cmd) }
+	}
 	for _, cmd := range cmds {
 		last := n.last(n.Origin)
-		answer, err = batch.Write(cmd)
+		answer, err = write(cmd)
 		for errors.Is(err, texts.ErrTextBehind) {
-			answer, err = batch.Write(cmd)
+			answer, err = write(cmd)
 		}
 		if err == nil {
 			continue

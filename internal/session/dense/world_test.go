@@ -18,12 +18,12 @@ import (
 type world struct {
 	// TB lets the checks of package enginetest fail a history in place of a test; see [world.Fatalf].
 	testing.TB
+	options
 	plan  plan
 	nodes []*node
 	now   uint64     // the true time in milliseconds
 	rand  *rand.Rand // for the laws, such as the size of a page
 	law   string     // that is being checked
-	trace *strings.Builder
 
 	ops       []session.Op // of the session, as their authors wrote them
 	recorded  vclock.Vector
@@ -52,9 +52,16 @@ func (w *world) Logf(format string, args ...any) {
 	}
 }
 
-// run plays a plan, and checks the basic laws and the given further ones. It returns nil if all hold. trace may be nil.
-func run(p plan, further []law, trace *strings.Builder) (failed *failure) {
-	w := &world{plan: p, now: 1_760_000_000_000, rand: rand.New(rand.NewPCG(1, 1)), trace: trace}
+// options say how a plan is run.
+type options struct {
+	further           []law            // beyond the laws that every history must obey
+	avoidsKnownFaults bool             // a law passes over the histories that may show a fault of testdata/known
+	trace             *strings.Builder // may be nil
+}
+
+// run plays a plan. It returns nil if all laws hold.
+func run(p plan, o options) (failed *failure) {
+	w := &world{options: o, plan: p, now: 1_760_000_000_000, rand: rand.New(rand.NewPCG(1, 1))}
 	w.seen = map[string][]string{}
 	w.specified = map[string]spec.Session{}
 	defer func() {
@@ -72,7 +79,7 @@ func run(p plan, further []law, trace *strings.Builder) (failed *failure) {
 	}
 	for _, s := range p {
 		w.take(s)
-		for _, l := range further {
+		for _, l := range o.further {
 			if l.afterStep != nil && s.kind != syncStep {
 				w.law = l.name
 				l.afterStep(w, w.nodes[s.node])
@@ -83,7 +90,7 @@ func run(p plan, further []law, trace *strings.Builder) (failed *failure) {
 		return nil
 	}
 	w.finish()
-	for _, l := range further {
+	for _, l := range o.further {
 		w.law = l.name
 		l.atEnd(w)
 	}

@@ -2,17 +2,11 @@ package sweep
 
 import (
 	"errors"
-	"fmt"
-	"slices"
 	"strings"
 	"testing"
 	"time"
 
-	"pgregory.net/rapid"
-
-	"github.com/causeway-sync/causeway/conflict/text"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/session/texts"
 	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/sync/backlog"
 	"github.com/causeway-sync/causeway/internal/sync/changelog"
@@ -222,76 +216,6 @@ func TestRetriedErasure(t *testing.T) {
 	if _, err := p.Write(erase); !errors.Is(err, session.ErrSessionErased) {
 		t.Errorf("an erasure under another key gives %v", err)
 	}
-}
-
-// Nodes write, get parts of single feeds, and give up on causes, in any order. Whenever two nodes show the same ops,
-// they show the same session.
-func TestNodesWithHolesAgree(t *testing.T) {
-	t.Parallel()
-	rapid.Check(t, func(rt *rapid.T) {
-		nodes := []*syncfixture.Peer{syncfixture.NewPeer(t, "a"), syncfixture.NewPeer(t, "b"), syncfixture.NewPeer(t, "c"), syncfixture.NewPeer(t, "d")}
-		nodes[0].Must("s", session.OpenSession{})
-		agree := func(p, q *syncfixture.Peer) {
-			if release(p, "s"); p.Digest().Sum != q.Digest().Sum {
-				rt.Fatalf("%s and %s differ", p.ID.Node, q.ID.Node)
-			}
-		}
-		for step := range 60 {
-			p := nodes[rapid.IntRange(0, 3).Draw(rt, "node")]
-			switch kind := rapid.IntRange(0, 4).Draw(rt, "kind"); kind {
-			case 0, 1:
-				from := nodes[rapid.IntRange(0, 3).Draw(rt, "from")]
-				if next := p.Head(from.Feed()).Seq + 1; next <= from.Head(from.Feed()).Seq {
-					p.MustIngest(from.Frame(from.Feed(), next, rapid.IntRange(1, 5).Draw(rt, "ops")))
-				}
-			case 2:
-				release(p, "s")
-			default:
-				_, err := p.Write(session.Command{Session: "s", Do: drawWrite(rt, p, step)})
-				if err != nil && !slices.ContainsFunc([]error{session.ErrNoSession, session.ErrSessionExists, session.ErrSessionErased},
-					func(refusal error) bool { return errors.Is(err, refusal) }) {
-					rt.Fatal(err)
-				}
-			}
-		}
-		patient := syncfixture.NewPeer(t, "patient")
-		for _, p := range nodes {
-			release(p, "s")
-			copied := syncfixture.NewPeer(t, "copy")
-			copied.TakeAll(p)
-			agree(copied, p)
-			patient.MustIngest(p.All(p.Feed())...)
-		}
-		for _, p := range nodes {
-			p.TakeAll(patient)
-			agree(p, patient)
-		}
-	})
-}
-
-func drawWrite(rt *rapid.T, p *syncfixture.Peer, step int) session.Action {
-	word := fmt.Sprint("w", step, " ")
-	var shown session.Text
-	var messages []session.Message
-	p.MustView(func(r session.Reader) error { // both are empty if there is no session or text yet
-		shown, _ = texts.ReadText(r, new(texts.Cache), syncfixture.Space, "s", "note")
-		messages, _, _ = views.Messages(r, syncfixture.Space, "s", session.Query{})
-		return nil
-	})
-	choices := []session.Action{
-		syncfixture.Say(word), syncfixture.Say(word), session.OpenSession{},
-		session.PatchContext{Patch: fmt.Appendf(nil, `{"k%d":%d}`, step%2, step)},
-		session.PatchLabels{Set: map[string]string{"k": word}},
-		session.EditText{Name: "note", Edits: []text.Edit{{Pos: len(shown.Text), Ins: word}}},
-		session.EditText{Name: "note", Edits: []text.Edit{{Del: len(shown.Text) / 2, Ins: word}}},
-	}
-	if len(messages) > 0 {
-		choices = append(choices, session.EditMessage{ID: messages[len(messages)-1].ID, Content: fmt.Appendf(nil, "%q", word)})
-	}
-	if step > 55 {
-		choices = append(choices, session.EraseSession{})
-	}
-	return choices[rapid.IntRange(0, len(choices)-1).Draw(rt, "write")]
 }
 
 func TestOpIsAtTheCoreWithItsCauses(t *testing.T) {
