@@ -51,10 +51,14 @@ func TestSwarm(t *testing.T) {
 	if count < swarmSeeds {
 		return
 	}
-	for _, name := range noticed {
-		if facts[0][name]+facts[1][name] == 0 {
-			t.Errorf("in %d seeds %s was never noticed: the swarm does not get there any more", count, name)
-		}
+	missing := slices.DeleteFunc(slices.Clone(noticed[:]), func(name string) bool { return facts[0][name]+facts[1][name] > 0 })
+	const lastSeed = 1000 // some facts come up in only one seed of a hundred
+	for seed := uint64(count + 1); seed <= lastSeed && len(missing) > 0; seed++ {
+		r := runSeed(t, seed, generate.Shape{})
+		missing = slices.DeleteFunc(missing, func(name string) bool { return r.Facts[name] > 0 })
+	}
+	if len(missing) > 0 {
+		t.Errorf("no seed up to %d has noticed %v: the swarm does not get there any more", lastSeed, missing)
 	}
 }
 

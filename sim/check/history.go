@@ -193,6 +193,9 @@ type Message struct {
 	Origin   string
 	At       int64 // milliseconds
 	Redacted bool
+	// Withheld says of a redacted message that the node has not applied the redaction yet. The node has only got the message,
+	// or an edit of it, without the text. The API shows no edited_at then.
+	Withheld bool
 	Try      int // the [Call.Try] that made the attempt which is shown; 0 in a live run
 }
 

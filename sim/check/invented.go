@@ -27,6 +27,7 @@ func (s *session) judgeSights(j *judge, v *view) {
 	if len(s.possible(s.opens)) == 0 && len(s.writes) == 0 && v.seen.Gone == "" {
 		j.violate("session "+s.name, s.at(v), "%s shows the session, which nobody opened", v.where())
 	}
+	s.judgeWithheld(j, v)
 	for _, g := range v.sights {
 		if g.as == asPut || g.as == asRedacted {
 			continue
@@ -45,6 +46,28 @@ func (s *session) judgeSights(j *judge, v *view) {
 		case r.begin > v.end:
 			j.violate(fmt.Sprint("early ", g.write, s.name), s.at(v, r.calls[0]),
 				"%s shows %s before it was submitted", v.where(), s.describe(g.write))
+		}
+	}
+}
+
+// judgeWithheld looks for messages that are shown without their text before the node has applied a redaction. Somebody must have
+// asked for one. In the end every node has that redaction, unless faults have destroyed it.
+func (s *session) judgeWithheld(j *judge, v *view) {
+	for i := range v.seen.Messages {
+		m := &v.seen.Messages[i]
+		if !m.Withheld {
+			continue
+		}
+		j.Examined++
+		var redactions []int32
+		for _, id := range append(s.aliases(m.ID), m.ID) {
+			redactions = append(redactions, s.possible(s.redacts[id])...)
+		}
+		switch {
+		case !slices.ContainsFunc(redactions, func(w int32) bool { return s.writes[w].req.begin <= v.end }):
+			j.violate("withheld "+m.ID+v.node, s.at(v), "%s withholds message %s, which nobody had redacted", v.where(), m.ID)
+		case v.isFinal() && !slices.ContainsFunc(redactions, s.mayBeLost):
+			j.violate("withheld "+m.ID+v.node, s.at(v), "%s withholds message %s, and lacks its redaction", v.where(), m.ID)
 		}
 	}
 }

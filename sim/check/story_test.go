@@ -24,7 +24,7 @@ import (
 //	e1 edit m-a b        redact m-a, patch /p a (- removes), add n 4, insert t a, remove t a,
 //	                     move active, erase, text t abcd -dropped, open ttl=1m
 //	                     key=K s=SESSION if=V v=V last=V after=V by=CLIENT try=N away reused core want as well
-//	e1 read a m-b=c|d m-e! f^m-a g@ORIGIN h*TRY /p=x|y /q=-|y #n=5 %t=a,b $t=abcd state=paused gone=erased
+//	e1 read a m-b=c|d m-e! m-i!! f^m-a g@ORIGIN h*TRY /p=x|y /q=-|y #n=5 %t=a,b $t=abcd state=paused gone=erased
 //	e1 changes e1~0.1=a edit:e1~0.2=b@90.1 erase:e1~0.3/other@92
 //	final e1 e2 a b      what both show in the end, with s=SESSION of another one
 //	list e1 e1~0.1=a     what e1 lists in the end
@@ -300,7 +300,8 @@ func parseMessage(word, id, value string, has bool) Message {
 	value, origin, _ := strings.Cut(value, "@")
 	value, parent, _ := strings.Cut(value, "^")
 	if redacted, ok := strings.CutSuffix(value, "!"); ok {
-		return Message{ID: redacted, Redacted: true, Parent: parent, Origin: origin}
+		redacted, withheld := strings.CutSuffix(redacted, "!")
+		return Message{ID: redacted, Redacted: true, Withheld: withheld, Parent: parent, Origin: origin}
 	}
 	list := strings.Split(value, "|")
 	m := Message{ID: id, Value: list[0], Others: list[1:], Parent: parent, Origin: origin}

@@ -208,9 +208,7 @@ func (s *session) sight(v *view, value string, at, sub int32, as aspect) {
 func (s *session) resolveMessage(v *view, at int32) {
 	m := &v.seen.Messages[at]
 	if m.Redacted {
-		// A node that catches up can get the emptied message before the redaction.
-		emptied := slices.ContainsFunc(s.puts[m.ID], func(put int32) bool { return s.cameFreed(v, put) })
-		if list := s.possible(s.redacts[m.ID]); len(list) == 1 && !emptied {
+		if list := s.possible(s.redacts[m.ID]); len(list) == 1 && !m.Withheld {
 			v.sights = append(v.sights, sight{write: list[0], at: at, as: asRedacted})
 		}
 	} else {

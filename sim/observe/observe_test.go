@@ -37,7 +37,7 @@ func TestSession(t *testing.T) {
 	}
 	want := &check.Seen{State: "active", Version: "v",
 		Messages: []check.Message{{ID: "m1", Value: "hi", At: at.UnixMilli(), Origin: "edge-1~a"},
-			{ID: "m2", Value: `{"a":1}`, Parent: "m1", Redacted: true, Others: []string{"v5", "v6"}, At: time.Time{}.UnixMilli()}},
+			{ID: "m2", Value: `{"a":1}`, Parent: "m1", Redacted: true, Withheld: true, Others: []string{"v5", "v6"}, At: time.Time{}.UnixMilli()}},
 		Leaves: []check.Leaf{{Path: "/gone", Deleted: true, Others: []string{"v7"}},
 			{Path: "/l0", Shown: "v1", Others: []string{"v8", "v9"}}, {Path: "/o/x3", Shown: "v2"}},
 		Counters: map[string]int64{"/n1": 3}, Sets: map[string][]string{"/s2": {"a", "b"}},

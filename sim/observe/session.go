@@ -18,7 +18,7 @@ func Session(doc *session.Document, messages []session.Message) (*check.Seen, er
 	for i := range messages {
 		m := &messages[i]
 		s.Messages = append(s.Messages, check.Message{ID: m.ID, Value: Text(m.Content), Parent: m.Parent,
-			Origin: m.Origin, At: m.At.UnixMilli(), Redacted: m.Redacted})
+			Origin: m.Origin, At: m.At.UnixMilli(), Redacted: m.Redacted, Withheld: m.Redacted && m.EditedAt == nil})
 	}
 	var values map[string]any
 	if err := json.Unmarshal(doc.Context, &values); err != nil {

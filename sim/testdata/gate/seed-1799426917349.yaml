@@ -1,5 +1,4 @@
-# Found: a node showed a redaction before its causes.
-# known-issue redaction-before-its-causes: effects come after their causes
+# Found: an edge got an edit without its text, and went on showing the text that the edit had replaced.
 drawn: true
 name: ""
 shows: ""

@@ -1,0 +1,628 @@
+# Found: an edge with history fetched a dropped message without its text, before it had the redaction.
+drawn: true
+name: ""
+shows: ""
+length: 55.257311833s
+settle: 4m
+required: 0
+messages: false
+ahead_ops: 1
+history: 2.253432921s
+erase_within: 12.709076665s
+files: 5
+rollouts: 4
+timing: {}
+nodes:
+  - {core: core-1, drift: -41.5ppm}
+  - {core: core-2, drift: 23ppm}
+  - {core: core-3, drift: 10.75ppm}
+  - {edge: edge-1, spaces: ["*"], drift: 35ppm, compress: true}
+  - {edge: edge-2, spaces: ["*"], drift: 30ppm}
+  - {edge: edge-3, spaces: ["*"], drift: 36ppm}
+  - {edge: edge-4, drift: 35.5ppm}
+  - {edge: edge-5, spaces: ["*"], drift: -19.5ppm}
+links:
+  default: {delay: 42.634802ms, jitter: 19.945447ms, burst: {enter: 1.0642476185279692%, leave: 6.729958126167504%, bad: 96.52970133406982%, good: 0%}}
+workload: {clients: 4, sessions: 3, every: 302.190115ms, batch: 2, spaces: [default, store-42], roam: 11.539315557755175%, same: 90%, keyed: 53.34856596780027%, if_match: 11.853308870968537%, core: 50%, mix: {append: 50, edit: 5, redact: 1, patch: 15, add: 6, insert: 4, move: 3, read: 12, changes: 1}, ttl: 50.177848927s, nodes: [edge-5, edge-4]}
+calls:
+  - {at: 120.268185ms, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 248.611949ms, client: typist0, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 4.977s, node: edge-5}]}
+  - {at: 261.468098ms, client: typist2, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 418.046276ms, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.986s}]}
+  - {at: 592.892286ms, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.544s, node: edge-1}]}
+  - {at: 625.944429ms, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 676.968525ms, client: typist2, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 1.073009486s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1.145267652s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 190ms, always: true}, {after: 1.768s}]}
+  - {at: 1.258089471s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1.309357162s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1.319590015s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1.38333817s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1.385692551s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1.460490808s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1.711901644s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.455s, node: edge-4}]}
+  - {at: 1.730094714s, client: typist2, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 6.422s}, {after: 8.669s, always: true}]}
+  - {at: 2.207352345s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 2.242429869s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 2.243934695s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.734s, node: edge-3}, {after: 15.063s}]}
+  - {at: 2.260955183s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 2.419893753s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 2.461446143s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 2.535711355s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.82s}, {after: 8.402s, node: edge-1, always: true}]}
+  - {at: 2.600078404s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 2.648926554s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 2.698645422s, client: typist1, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 3.909s, node: edge-5}]}
+  - {at: 2.977402852s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 3.109340027s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 3.145424941s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 3.276391852s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 3.295972196s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 3.346387509s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 3.721394013s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 3.778506508s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 3.79761739s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.044s}, {after: 9.56s}]}
+  - {at: 3.926563699s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.864s}]}
+  - {at: 4.026835329s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 4.076196227s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 4.121207419s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.776s, node: edge-4}]}
+  - {at: 4.127011206s, client: typist2, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 1.956s}]}
+  - {at: 4.577900413s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 4.81178796s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 4.817065978s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 4.900721337s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 4.943279243s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.036779066s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 5.055579373s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 5.272517345s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.283741345s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.349935943s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.398737043s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.410547002s, client: typist2, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 5.447991965s, client: typist2, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 2.563s, node: edge-3}]}
+  - {at: 5.452634279s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.614418793s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.675231954s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.704388719s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 761ms, always: true}]}
+  - {at: 6.068517825s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 6.224190657s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 6.242960882s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.42s}, {after: 6.587s, node: edge-3}]}
+  - {at: 6.258252955s, client: typist0, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 1.997s, always: true}, {after: 8.881s, node: edge-1}]}
+  - {at: 6.347158273s, client: typist0, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 3.442s}, {after: 10.319s, node: edge-4}]}
+  - {at: 6.413851279s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 6.54065446s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 6.629324373s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 6.714581329s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 6.829583284s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 6.894586823s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 6.906819214s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 6.980614341s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 7.046077685s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 7.181137911s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 7.296598228s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 7.400858053s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 7.509552127s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.319s, always: true}]}
+  - {at: 7.512942443s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.061s, node: edge-3}]}
+  - {at: 7.72964101s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 7.936257602s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 8.059536478s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 8.073139075s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 8.332843125s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 8.768961686s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 8.907756304s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 8.961554918s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 9.037876496s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.656s}]}
+  - {at: 9.180226251s, client: typist2, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 3.841s}]}
+  - {at: 9.520236948s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 9.666089385s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 9.66961312s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 9.678999529s, client: typist1, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 2.852s, always: true}, {after: 9.006s}]}
+  - {at: 9.697724076s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 9.756006402s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 9.848337476s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 10.014030932s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 10.223861572s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 10.2449449s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 10.354379813s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 10.36645528s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 10.402702585s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 10.547596807s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 10.684481006s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 10.70368509s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 10.724574447s, client: typist0, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 4.688s, node: edge-1}]}
+  - {at: 10.887072453s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 10.944808133s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 11.133875616s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.586s, node: edge-5, always: true}]}
+  - {at: 11.529118635s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 11.617581245s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 11.859710357s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.771s}]}
+  - {at: 12.031585786s, client: typist2, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 286ms}]}
+  - {at: 12.096356678s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 12.590343619s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 12.664818231s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 12.792225311s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 12.912171848s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 12.972762285s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 12.974031013s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 13.120487s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 13.290857889s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 13.305232265s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 13.500257071s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 13.634719823s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 13.690398938s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 13.733640458s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 13.750324588s, client: typist0, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 8.303s, always: true}]}
+  - {at: 13.761515643s, client: typist0, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 1.478s}]}
+  - {at: 13.812105716s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 13.845104087s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 14.07579228s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 14.118948609s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 14.203017658s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 14.229331119s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 14.294996184s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 14.474982667s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 14.503899207s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 14.517596229s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 14.562573034s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 14.568893733s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 14.708096049s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 14.778435293s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 14.844693422s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 15.005563036s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 15.120405382s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 15.404165647s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 15.465548718s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 15.57087881s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 15.589550908s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.304s, node: edge-5}]}
+  - {at: 15.768021135s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 15.890859677s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 15.897735s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 15.922415807s, client: typist1, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 2.613s, always: true}, {after: 3.179s}]}
+  - {at: 15.95864785s, client: typist1, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 2.806s}, {after: 6.969s}]}
+  - {at: 16.005355225s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 16.00678191s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 16.023677325s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 16.186236108s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 16.296102803s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 16.315208907s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 16.316582802s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 16.369019185s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.108s}, {after: 12.481s}]}
+  - {at: 16.427387404s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 16.463049254s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 16.584678616s, client: typist0, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 16.623658079s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 16.760529996s, client: typist0, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 16.985275382s, client: typist1, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 3.333s, node: edge-3}, {after: 10.595s, node: edge-5}]}
+  - {at: 17.224830346s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.521s, node: edge-2}, {after: 10.398s, always: true}]}
+  - {at: 17.285002943s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 17.412357522s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 17.452216635s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 17.971966936s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 18.163965278s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 18.165283186s, client: typist1, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 2.516s}, {after: 9.747s}]}
+  - {at: 18.210777775s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 18.321196732s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 18.427917602s, client: typist1, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 8.253s, node: edge-1}]}
+  - {at: 18.455997723s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 18.487074009s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.579s, node: edge-1}, {after: 10.927s, always: true}]}
+  - {at: 18.508702992s, client: typist0, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 5.79s, node: edge-5, always: true}, {after: 8.563s, always: true}]}
+  - {at: 18.656288835s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 18.720129831s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.513s, node: edge-4, always: true}, {after: 16.134s}]}
+  - {at: 18.780593438s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 18.795993091s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 18.897249935s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 19.02443799s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 19.120884919s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 19.239415289s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 19.278937807s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 19.378309258s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 19.513780551s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 19.530297509s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 19.674912156s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 19.686750488s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 19.729622558s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 19.73972843s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 19.927853468s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 19.981968308s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 20.001888713s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.057s, node: edge-2, always: true}, {after: 2.308s}]}
+  - {at: 20.018441522s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 20.356559423s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 20.449495627s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 20.473800294s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 20.513593281s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.469s}]}
+  - {at: 20.548287363s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.54s, node: edge-4}, {after: 9.945s, always: true}]}
+  - {at: 20.628079294s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 20.661303805s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 20.680332018s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 20.75244104s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 20.849040241s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 20.961653103s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 21.016891352s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 21.019202815s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 21.046649016s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 21.061762169s, client: typist0, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 5.931s}]}
+  - {at: 21.069575233s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 21.220554532s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 21.236985657s, client: typist2, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 21.265909907s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 584ms, node: edge-4, always: true}]}
+  - {at: 21.345783048s, client: typist2, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 21.545312692s, client: typist2, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 21.553435214s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 21.565810583s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 21.623570541s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.393s}, {after: 10.149s, node: edge-3}]}
+  - {at: 21.718283748s, client: typist2, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 21.778636233s, client: typist2, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 21.806401407s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 21.830567737s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 21.887551237s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 21.894563696s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 22.036656918s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 22.299647853s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 22.757831496s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 23.023529378s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 23.211802551s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 23.261611461s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 23.311179961s, client: typist2, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 23.334836376s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 23.40739533s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 23.596108095s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 23.655591556s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 23.828429708s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.54s, node: edge-5, always: true}, {after: 8.006s, node: edge-3, always: true}]}
+  - {at: 23.862824542s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 23.924819271s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 23.939700227s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 24.052431622s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 24.235244591s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.702s}]}
+  - {at: 24.362848172s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.068s, always: true}]}
+  - {at: 24.376911045s, client: typist2, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 24.412135601s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 24.432863246s, client: typist1, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 4.915s}, {after: 13.436s, node: edge-3}]}
+  - {at: 24.503416489s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.193s, node: edge-1}]}
+  - {at: 24.560863518s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.871s, node: edge-2, always: true}, {after: 13.373s, node: edge-1}]}
+  - {at: 24.688502258s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 24.701460402s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 24.970760343s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 25.108952778s, client: typist2, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 25.324471916s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 25.32824378s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 25.386189038s, client: typist2, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 25.56061837s, client: typist2, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 25.903471277s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 26.020810006s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 26.032234667s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 26.039776841s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 26.102888711s, client: typist2, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 26.394080139s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 26.523549832s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 26.525863745s, client: typist2, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 699ms}, {after: 6.931s}]}
+  - {at: 26.782529302s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 26.951568367s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 27.088031985s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 27.200682464s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 27.25678445s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 27.26061152s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 27.784533613s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 28.000086841s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 28.010328465s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 28.125263531s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 28.189284188s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 28.190364515s, client: typist2, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 28.710901586s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.591s, node: edge-4}]}
+  - {at: 28.825810038s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.054s}]}
+  - {at: 28.941880067s, client: typist0, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 7.373s}, {after: 11.184s}]}
+  - {at: 29.11667109s, client: typist1, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 5.353s, node: edge-2}]}
+  - {at: 29.132820695s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 29.534519591s, client: typist0, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 6.59s, node: edge-1, always: true}]}
+  - {at: 29.534771588s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 29.540416095s, client: typist2, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 29.624084579s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 29.746516897s, client: typist2, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 5.739s}, {after: 9.27s}]}
+  - {at: 29.788109317s, client: typist2, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 442ms, node: edge-5}, {after: 2.722s, always: true}]}
+  - {at: 29.836178648s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 29.854143532s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 30.157491084s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 30.162915315s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.69s}]}
+  - {at: 30.164311062s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 30.363205629s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.236s, node: edge-5}, {after: 10.361s, always: true}]}
+  - {at: 30.463035925s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 30.465834066s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 30.534549887s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 30.558954232s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 30.579186097s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 30.59093136s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 30.688749653s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 30.725457324s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 30.776297842s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 30.793862637s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 30.974946493s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 30.991271897s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 31.047771318s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 400ms, node: edge-1}]}
+  - {at: 31.112863653s, client: typist2, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 31.59000739s, client: typist2, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 31.75230483s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 31.799415408s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 31.850674591s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 31.885742017s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 32.007464383s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.141s, node: edge-1}]}
+  - {at: 32.270142419s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 32.422874972s, client: typist2, node: edge-4, text: s0, space: default, keyed: true, retries: [{after: 1.721s}]}
+  - {at: 32.437225073s, client: typist1, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 3.698s, node: edge-4}]}
+  - {at: 32.468753159s, client: typist1, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 5.231s}]}
+  - {at: 32.503742195s, client: typist1, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 191ms}]}
+  - {at: 32.538297486s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.736s, node: edge-2}, {after: 5.545s, node: edge-1}]}
+  - {at: 32.626631364s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 1.739s, node: edge-2, always: true}]}
+  - {at: 32.740079824s, client: typist2, node: edge-4, text: s0, space: default, target: 1, keyed: true}
+  - {at: 32.743651308s, client: typist2, node: edge-4, text: s0, space: default, keyed: true}
+  - {at: 33.039260707s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 33.041334235s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 33.247325507s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.663s}, {after: 9.701s}]}
+  - {at: 33.251885668s, client: typist2, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 33.297566124s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.323s, always: true}, {after: 10.707s, node: edge-4, always: true}]}
+  - {at: 33.419686188s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 33.485679826s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 33.534798741s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 33.793821602s, client: typist2, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 34.059143986s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 34.111981994s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 34.131881389s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 34.165197258s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 34.340658877s, client: typist2, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 8.756s, always: true}]}
+  - {at: 34.551720141s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.996s}]}
+  - {at: 34.56199373s, client: typist2, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 4.795s, node: edge-4}, {after: 8.122s}]}
+  - {at: 34.605119761s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.943s, node: edge-2}, {after: 10.913s, always: true}]}
+  - {at: 34.802398394s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 34.929035226s, client: typist1, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 175ms, node: edge-2}, {after: 1.422s}]}
+  - {at: 34.987411351s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 35.026420624s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 35.038255436s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 35.139419608s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 35.182638061s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 35.217687806s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 1.714s}, {after: 10.334s, always: true}]}
+  - {at: 35.292012166s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 336ms, node: edge-4}]}
+  - {at: 35.357023973s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 35.391561941s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 35.41106301s, client: typist2, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 35.416667816s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 35.432180557s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 35.552979365s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.441s}]}
+  - {at: 35.72021661s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 888ms, node: edge-3, always: true}]}
+  - {at: 35.796563979s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 35.870082289s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.808s, always: true}]}
+  - {at: 36.061333334s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 36.208393079s, client: typist1, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 2.055s}]}
+  - {at: 36.278896275s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 36.292415203s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 36.343680043s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 36.357901974s, client: typist2, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 8.718s}]}
+  - {at: 36.478762202s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 36.630455803s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 36.757618752s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 36.806609366s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 37.080984318s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 37.086006299s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 37.123740339s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 37.138774978s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 37.142698828s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 37.297444229s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 37.322659181s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 2.668s, node: edge-1}, {after: 7.597s, node: edge-1}]}
+  - {at: 37.366355087s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 37.396558042s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 37.592013394s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 37.658640744s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 37.672988938s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 37.727644869s, client: typist2, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 37.862163752s, client: typist2, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 37.895057586s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.915s}, {after: 11.437s, always: true}]}
+  - {at: 37.898465088s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 37.902402237s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 38.085511947s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 38.138566849s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 38.358732639s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 38.462321518s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 38.638219536s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 38.792685876s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 38.81787221s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 38.847157307s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 38.877459373s, client: typist1, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 3.268s}]}
+  - {at: 38.970643765s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 39.006507732s, client: typist2, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 6.65s, node: edge-3}, {after: 14.018s, node: edge-3}]}
+  - {at: 39.033938392s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 39.061513081s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.949s, node: edge-4}]}
+  - {at: 39.118293651s, client: typist2, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 39.169742462s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 39.174940769s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 39.177403791s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.216s}, {after: 3.694s}]}
+  - {at: 39.257140432s, client: typist2, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 39.387531683s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 39.424838543s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 39.448580088s, client: typist2, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 601ms, node: edge-1, always: true}, {after: 8.563s}]}
+  - {at: 39.555974764s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 39.783844992s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 4.995s, always: true}]}
+  - {at: 39.899564919s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 40.064101459s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.297s, node: edge-3}]}
+  - {at: 40.116645153s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 40.150750369s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 40.485039955s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 40.51774542s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 40.560521661s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 40.640820502s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 40.686191233s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 40.697156632s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 40.8383223s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 40.893070655s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 40.958338822s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 41.02066475s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.859s}]}
+  - {at: 41.040970859s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 41.108035111s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 41.433258107s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 41.500300464s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 41.616697555s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.2s}]}
+  - {at: 41.87577888s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.78s, node: edge-3}, {after: 7.058s, node: edge-1, always: true}]}
+  - {at: 41.893603575s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 41.962726753s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 42.027531677s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 42.052766609s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 42.069346122s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 42.082514075s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 42.092327137s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 42.228312798s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 42.241503788s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 42.344285561s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 42.367964475s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 42.425884704s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 42.638411973s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 42.780491581s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 42.879882922s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 391ms}]}
+  - {at: 43.421793336s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.926s}, {after: 14.676s, always: true}]}
+  - {at: 43.461588392s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 43.507308604s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 43.522552087s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 43.718979337s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 43.825258663s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.961s}, {after: 8.616s}]}
+  - {at: 43.901167041s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 44.082972806s, client: typist1, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 4.811s, node: edge-2}]}
+  - {at: 44.115151114s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 44.187834767s, client: typist1, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 8.852s}, {after: 10.661s, always: true}]}
+  - {at: 44.326690479s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 44.484769705s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.53s}, {after: 9.961s}]}
+  - {at: 44.556027685s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 44.605348324s, client: typist1, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 8.72s}]}
+  - {at: 44.625460576s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.941s, node: edge-1}]}
+  - {at: 44.650729548s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 44.662918167s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 44.690406459s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 44.736449388s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 44.783758862s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 44.829599139s, client: typist1, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 7.406s, always: true}, {after: 10.125s, always: true}]}
+  - {at: 44.859104157s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.542s}]}
+  - {at: 45.193289139s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 45.309631548s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 45.480425493s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 45.528280223s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 45.605391037s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 45.725199601s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 45.915594854s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 46.075145716s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 46.479783386s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 46.619809375s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.654s, node: edge-1}]}
+  - {at: 46.872244346s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 47.011644993s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 47.116761933s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 47.242451915s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 47.252176401s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 47.304453248s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 47.340513555s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.421s}]}
+  - {at: 47.449095008s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 47.487674211s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 47.522514075s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 47.525818988s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 47.599709423s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 47.607160077s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 47.658037585s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 47.755804207s, client: typist2, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 2.562s}, {after: 7.84s, always: true}]}
+  - {at: 47.784629145s, client: typist2, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 2.773s}, {after: 3.475s}]}
+  - {at: 47.961986061s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 47.993989049s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 48.008009192s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 48.036600668s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 48.124737484s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 48.183948669s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 48.249939273s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 48.257594897s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 48.286719924s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.452s}, {after: 13.185s, node: edge-4}]}
+  - {at: 48.339327423s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 48.415808818s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 48.494349841s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.466s, node: edge-5}]}
+  - {at: 48.751842905s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 48.925045854s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 49.101342367s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 49.181287346s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 49.260426904s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 49.287444104s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 49.578409461s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.346s}]}
+  - {at: 49.594834829s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 49.725034425s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 49.779765051s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 49.927912372s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.348s}]}
+  - {at: 50.165483387s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 50.21094098s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 50.23364294s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 50.281370145s, client: typist0, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 50.350142963s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 50.531307971s, client: typist0, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 50.673678989s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 50.746180154s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 50.752969669s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 50.754140242s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 50.75636077s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 50.779192564s, client: typist2, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 5.347s, node: edge-1}]}
+  - {at: 50.885162011s, client: typist1, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 2.847s}]}
+  - {at: 50.901057751s, client: typist0, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 4.426s}, {after: 12.075s, node: edge-5}]}
+  - {at: 50.927603304s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 50.97103544s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 50.984279193s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.671s, always: true}, {after: 17.278s}]}
+  - {at: 51.001503778s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 51.264988454s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.21s, node: edge-3}, {after: 6.264s, node: edge-5, always: true}]}
+  - {at: 51.610772105s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.437s, node: edge-4, always: true}]}
+  - {at: 51.682526788s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 51.684182016s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 51.792630885s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 51.807075716s, client: typist2, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 51.850606408s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 51.850978084s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 51.965940363s, client: typist2, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 4.72s}, {after: 6.127s}]}
+  - {at: 52.036986064s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.751s}, {after: 10.193s, node: edge-2}]}
+  - {at: 52.037085142s, client: typist2, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 52.064955503s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 52.158357012s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 52.179166052s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 52.228212805s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 9.012s, node: edge-2}]}
+  - {at: 52.252310428s, client: typist2, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 695ms, node: edge-1}, {after: 4.857s}]}
+  - {at: 52.358878829s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.155s, node: edge-2}]}
+  - {at: 52.396387271s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 52.420878277s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.397s}, {after: 7.799s}]}
+  - {at: 52.519732196s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 52.584519963s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 52.59859885s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 52.612689733s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 52.624106163s, client: typist2, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 52.726705035s, client: typist1, node: edge-5, text: s0, space: default, keyed: true, retries: [{after: 4.939s}, {after: 6.554s, always: true}]}
+  - {at: 52.794978613s, client: typist2, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 52.852050373s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.262s}, {after: 13.848s}]}
+  - {at: 52.853738114s, client: typist2, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 52.903793387s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 53.025094877s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 53.393105778s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 53.39636459s, client: typist2, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 831ms, always: true}]}
+  - {at: 53.488119193s, client: typist2, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 53.606974681s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 53.672146724s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 53.675812997s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 53.681955479s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 53.700042483s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 53.701029229s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.255s}]}
+  - {at: 53.875139497s, client: typist0, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 5.41s, node: edge-1}]}
+  - {at: 54.069337968s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 54.105676502s, client: typist2, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 54.127422354s, client: typist2, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 54.189373113s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 54.473221681s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true}
+  - {at: 54.487034423s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 54.579879818s, client: typist2, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 2s}, {after: 6.983s, always: true}]}
+  - {at: 54.704104859s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 54.735319209s, client: typist1, node: edge-5, text: s0, space: default, target: 1, keyed: true, retries: [{after: 355ms, always: true}]}
+  - {at: 54.841858845s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 54.876218105s, client: typist1, node: edge-5, text: s0, space: default, keyed: true}
+  - {at: 54.918559539s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 54.995314904s, client: typist2, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 55.069133697s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+faults:
+  - {at: 4.646771595s, for: 278.648003ms, stop: {nodes: [edge-2]}}
+  - {at: 8.152085934s, for: 1.140773369s, partition: {nodes: [core-2, core-3, edge-3, edge-4, edge-5], direction: to}}
+  - {at: 10.091544706s, for: 16.347469145s, partition: {nodes: [edge-5]}}
+  - {at: 11.506197431s, for: 27.108957701s, clone: {nodes: [edge-5], ago: 1.992812584s, silent: true, memory: true, no_rtc: true}}
+  - {at: 14.032803985s, for: 21.183479411s, partition: {nodes: [edge-4], direction: to}}
+  - {at: 17.99879209s, for: 24.146711422s, degrade: {nodes: [core-1, core-2, edge-1, edge-2, edge-4, edge-5], to: [edge-1], delay: 1.854448404s, jitter: 592.196037ms, loss: {chance: 2.38670346815682%, correlation: 37.33193090357769%, keep_mean: true}, bandwidth: 60157B/s}}
+  - {at: 22.486181403s, for: 6.418876239s, partition: {nodes: [core-1, core-2, core-3, edge-5], direction: from}}
+  - {at: 34.61541201s, for: 313.464206ms, partition: {nodes: [core-1, core-2, core-3, edge-2], from: [core-1]}}
+  - {at: 54.65297216s, for: 24.212206117s, clock_drift: {nodes: [edge-4], ppm: -729ppm}}
+expect: {converge: true}
