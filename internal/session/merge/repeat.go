@@ -105,6 +105,9 @@ func (a *applier) merge(known []session.KeyedCommand) error {
 	if !MergesByOrder(session.AsWritten(a.Op)) {
 		return a.applyBody()
 	}
+	if missing, err := a.editsMissingMessage(a.Op); missing || err != nil {
+		return err
+	}
 	repeats, err := session.RepeatsAmong(a.Tx, a.Op, known)
 	if err == nil {
 		repeats, err = a.withoutRemovedEdits(repeats)
@@ -136,8 +139,18 @@ func (a *applier) repeatsOf(op *session.Op) ([]session.Op, error) {
 	return a.withoutRemovedEdits(repeats)
 }
 
-// withoutRemovedEdits leaves out the tries of an edit that went with their message. An edit belongs to the puts that its author
-// had seen, so another try holds if one of its puts stays.
+// editsMissingMessage reports whether an op is an edit in a session with holes, and its author had seen no put that is here.
+func (a *applier) editsMissingMessage(op *session.Op) (bool, error) {
+	x, edits := op.Body.(session.Edit)
+	if !edits || !a.Head.HasHoles {
+		return false, nil
+	}
+	at, _, err := session.LocateMessage(a.Tx, op.Space, op.Session, a.Head, x.Message)
+	return !slices.ContainsFunc(at.Puts, op.Deps.Covers), err
+}
+
+// withoutRemovedEdits leaves out the tries of an edit that went with their message, or whose message is missing. An edit belongs
+// to the puts that its author had seen, so another try holds if one of its puts is here.
 func (a *applier) withoutRemovedEdits(tries []session.Op) (left []session.Op, _ error) {
 	for _, op := range tries {
 		if _, edits := op.Body.(session.Edit); edits && a.Head.HasRemovals() {
@@ -149,7 +162,13 @@ func (a *applier) withoutRemovedEdits(tries []session.Op) (left []session.Op, _ 
 				continue
 			}
 		}
-		left = append(left, op)
+		missing, err := a.editsMissingMessage(&op)
+		if err != nil {
+			return nil, err
+		}
+		if !missing {
+			left = append(left, op)
+		}
 	}
 	return left, nil
 }
