@@ -21,7 +21,8 @@ type request struct {
 	cmds      []session.Command
 	firstAt   *node
 	tries     int
-	sharesKey bool // another request has the same idempotency key
+	lastOp    vclock.Dot // of the first try that has written any
+	sharesKey bool       // another request has the same idempotency key
 }
 
 // roamingClient is the client of the step say-after.
@@ -61,8 +62,8 @@ func (w *world) send(n *node, r *request) {
 	}
 	session.JoinRewrites(cmds)
 	answer, err := n.write(cmds...)
-	isOdd := r.kind == "say-any" // its messages may be invalid
-	if errors.Is(err, session.ErrCorrupt) || errors.Is(err, conflict.ErrNotInTimeline) || errors.Is(err, session.ErrInvalid) && !isOdd {
+	isInvalid := errors.Is(err, session.ErrInvalid) && r.kind != "say-any" // that step draws invalid messages too
+	if errors.Is(err, session.ErrCorrupt) || errors.Is(err, conflict.ErrNotInTimeline) || isInvalid {
 		n.must(err)
 	}
 	if err != nil {
@@ -72,6 +73,7 @@ func (w *world) send(n *node, r *request) {
 	ops := w.recordOps(n, n.Origin)
 	w.noteSeen(n, r, ops, answer.Version)
 	w.checkClaimIsFirst(n, ops)
+	w.checkRetryWritesNothing(n, r, ops)
 	r.tries++
 	if r.tries == 1 && !r.sharesKey && answer.Session == id {
 		w.checkEffect(n, r)
@@ -97,6 +99,21 @@ func (w *world) noteSeen(n *node, r *request, ops []session.Op, version vclock.V
 	if roams {
 		w.client.version = w.client.version.Merge(version)
 		w.client.seen = slices.Compact(slices.Sorted(slices.Values(seen)))
+	}
+}
+
+// keepsKeys reports whether each idempotency key stands for one request for ever. A clearing releases keys.
+func (w *world) keepsKeys() bool { return !w.plan.has("clear", "rewrite", "renew", "reuse-key") }
+
+func (w *world) checkRetryWritesNothing(n *node, r *request, ops []session.Op) {
+	w.law = "a node that knows a request does not carry it out again"
+	if len(ops) == 0 {
+		return
+	}
+	if r.lastOp.IsZero() {
+		r.lastOp = ops[len(ops)-1].Dot
+	} else if ops[0].Deps.Covers(r.lastOp) && w.keepsKeys() && r.kind != "import" { // an import has keys of its own
+		w.Fatalf("%s has %v, and has written %v", n.name, r.lastOp, ops[0].Dot)
 	}
 }
 

@@ -26,17 +26,23 @@ const defaultHistories = 1000
 // mostFailures is the number of failed histories after which a run ends.
 const mostFailures = 25
 
-func TestDrawnHistories(t *testing.T) {
-	t.Parallel()
-	count, err := strconv.ParseUint(cmp.Or(os.Getenv("CAUSEWAY_DENSE"), strconv.Itoa(defaultHistories)), 10, 64)
+// historiesToDraw returns the number in CAUSEWAY_DENSE, or else the given one.
+func historiesToDraw(t *testing.T, otherwise int) int {
+	count, err := strconv.Atoi(cmp.Or(os.Getenv("CAUSEWAY_DENSE"), strconv.Itoa(otherwise)))
 	if err != nil {
 		t.Fatalf("CAUSEWAY_DENSE: %v", err)
 	}
+	return count
+}
+
+func TestDrawnHistories(t *testing.T) {
+	t.Parallel()
+	count := historiesToDraw(t, defaultHistories)
 	first := need.Seed(t) * 1_000_000 // runs with neighbouring seeds share no history
 	reported := map[string]bool{}
-	for i, failures := uint64(0), 0; i < count && failures < mostFailures; i++ {
-		p := draw(first + i)
-		o := options{further: []law{furtherLaws[i%uint64(len(furtherLaws))]}, avoidsKnownFaults: true}
+	for i, failures := 0, 0; i < count && failures < mostFailures; i++ {
+		p := draw(first + uint64(i))
+		o := options{further: []law{furtherLaws[i%len(furtherLaws)]}, avoidsKnownFaults: true}
 		failed := run(p, o)
 		if failed == nil {
 			continue
@@ -52,7 +58,8 @@ func TestDrawnHistories(t *testing.T) {
 		}
 		reported[fault] = true
 		trace, failed := runWithTrace(p, o)
-		t.Errorf("history %d breaks the law %q. Its plan:\n\n%v\n%s\n%s", i+1, failed.law, p, trace, shortenNames(failed.text))
+		t.Errorf("history %d breaks the law %q. Its plan:\n\n%v\n%s\n%s",
+			i+1, failed.law, p, trace, shortenNames(failed.text))
 		if flag.Lookup("test.failfast").Value.String() == "true" {
 			return
 		}

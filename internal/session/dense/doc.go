@@ -29,6 +29,7 @@
 //	go test ./internal/session/dense                                  # the kept plans, and drawn histories
 //	CAUSEWAY_DENSE=100000 go test ./internal/session/dense -run Drawn # so many drawn histories
 //	go test ./internal/session/dense -v -run Kept/NAME                # one plan, with its trace
+//	go test ./internal/session/dense -v -tags soak -run Mistakes      # it must find the seeded mistakes of the merge
 //
 // RAPID_SEED chooses the drawn histories.
 package dense

@@ -7,16 +7,17 @@ import (
 	"strings"
 )
 
-// subjects are the things that clients write. Each has the request that makes the thing, and then those that change it.
+// subjects are the things that clients write. Each has the request that makes the thing, and then steps that change it.
 var subjects = []string{
 	"say regenerate",
 	"say answer reply",
 	"say edit",
 	"put edit",
-	"put edit edit",
+	"put edit retry clear",
 	"put say reply",
 	"put import say",
 	"put forge-put say",
+	"put say forge-old",
 	"say-after say",
 	"say-after say compact",
 	"say-after say put reply",
@@ -33,6 +34,7 @@ var subjects = []string{
 	"add patch",
 	"patch insert remove deadline free",
 	"type type",
+	"type retry",
 	"move move say",
 	"label label open",
 	"deadline say",
@@ -98,7 +100,8 @@ func (d *drawer) denseMenu(subject []string) []string {
 
 // longMenu returns the kinds of step for a long history. Most are messages, so that the session grows.
 func (d *drawer) longMenu() []string {
-	menu := strings.Fields("say say say answer say-after reply pull pull pull pull-feed pull-one retry retry sweep compact")
+	menu := strings.Fields(`say say say answer say-after reply compact
+		pull pull pull pull-feed pull-one retry retry sweep`)
 	menu = append(slices.Repeat(menu, 4), slices.Collect(maps.Keys(requests))...)
 	slices.Sort(menu)
 	return slices.DeleteFunc(menu, func(kind string) bool { return kind == "erase" })

@@ -31,6 +31,7 @@ func (w *world) finish() {
 	w.checkAgreement(all)
 	w.checkAllIsApplied(all)
 	w.checkListedBehindAllThatWasSeen()
+	w.checkRetriesAreOneMessage()
 
 	w.Logf("all nodes sweep; a late node gets the ops from a, and b rebuilds the session")
 	w.law = "no step fails"
@@ -52,7 +53,7 @@ func (w *world) finish() {
 	w.restoreFreedValues(all)
 	w.checkAgreement(all)
 	w.checkAllIsApplied(all)
-	w.checkGoneFromDisks()
+	w.checkGoneFromDisks(w.ops, w.nodes...)
 }
 
 // nodeWithSingleOps returns a node that has got single ops from their authors, in a drawn order.
@@ -107,7 +108,8 @@ func (w *world) checkListedBehindAllThatWasSeen() {
 		}
 	}
 	shown := w.nodes[0].shown
-	if claimsEarlier || w.plan.has("ghost", "forge-put") || shown.Order == session.Chat.String() && w.plan.has("say-after", "import") {
+	clocksDecide := shown.Order == session.Chat.String() && w.plan.has("say-after", "import")
+	if claimsEarlier || clocksDecide || w.plan.has("ghost", "forge-put", "forge-old") {
 		return
 	}
 	list := listedMessages(shown)
@@ -123,21 +125,46 @@ func (w *world) checkListedBehindAllThatWasSeen() {
 	}
 }
 
+func (w *world) checkRetriesAreOneMessage() {
+	w.law = "the tries of a request make one message"
+	if !w.keepsKeys() {
+		return
+	}
+	said := map[string]bool{}
+	for _, m := range w.nodes[0].shown.Tree {
+		if said[m.Content] && wordPattern.MatchString(m.Content) {
+			w.Fatalf("%s stands twice", m.Content)
+		}
+		said[m.Content] = true
+	}
+}
+
 var wordPattern = regexp.MustCompile(`word\d+z`)
 
-// checkGoneFromDisks searches the stores for the words that only removed ops had.
-func (w *world) checkGoneFromDisks() {
+// checkSweepHasEmptied checks a node that has swept in the middle of a history, perhaps with a gap. Two things may keep
+// their words for now: an op that waits for its causes, and a put that a redaction hides without having seen it. A
+// removal may still bring that one back, until the core has redacted it too.
+func (w *world) checkSweepHasEmptied(n *node) {
+	head := n.head()
+	applied := w.opsIn(head.Vector)
+	if len(applied) == len(w.opsIn(n.held())) && !(head.PutAgain && w.plan.has("redact")) {
+		w.checkGoneFromDisks(applied, n)
+	}
+}
+
+// checkGoneFromDisks searches the stores of nodes that have these ops for the words that only removed ops had.
+func (w *world) checkGoneFromDisks(ops []session.Op, nodes ...*node) {
 	w.law = "what was removed leaves the disks"
-	gone, err := spec.Gone(w.ops)
+	gone, err := spec.Gone(ops)
 	if err != nil {
 		w.Fatal(err)
 	}
-	if len(gone) == 0 || w.plan.has("expire") && w.nodes[0].shown.Status != spec.Erased { // retention frees that
+	if len(gone) == 0 || w.plan.has("expire") && !nodes[0].head().Erased { // retention frees that
 		return
 	}
 	isGone := func(dot vclock.Dot) bool { return slices.Contains(gone, dot) }
 	mustGo := map[string]bool{}
-	for _, op := range w.ops {
+	for _, op := range ops {
 		encoded, err := op.Append(nil)
 		if err != nil {
 			w.Fatal(err)
@@ -147,7 +174,7 @@ func (w *world) checkGoneFromDisks() {
 			mustGo[word] = isGone(op.Dot) && (othersGo || !isKnown)
 		}
 	}
-	for _, n := range w.nodes {
+	for _, n := range nodes {
 		for _, key := range n.KeysBelow("") {
 			if !bytes.Contains(n.Tx.Values[key], []byte("word")) {
 				continue

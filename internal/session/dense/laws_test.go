@@ -68,7 +68,9 @@ func (w *world) checkPages() {
 	enginetest.PagesAgree(w, n.Replica, session.Query{Limit: size, Repair: true})
 
 	spoken := func(page []session.Message) []session.Message { // each page has the instructions before it
-		return slices.DeleteFunc(page, func(m session.Message) bool { return m.Role == "system" || m.Role == "developer" })
+		return slices.DeleteFunc(page, func(m session.Message) bool {
+			return m.Role == "system" || m.Role == "developer"
+		})
 	}
 	var paged []session.Message
 	for q, more := (session.Query{Model: true, Repair: true, Last: size}), true; more; more = q.Before != "" {
@@ -113,7 +115,8 @@ func (w *world) checkChanges() {
 		slices.Sort(got)
 		slices.Sort(want)
 		if !slices.Equal(got, want) || !cursor.Includes(n.head().Vector) {
-			w.Fatalf("the changes since %v are %v, and end at %v; want %v", session.DotsOf(since), got, session.DotsOf(cursor), want)
+			w.Fatalf("the changes since %v are %v, and end at %v; want %v",
+				session.DotsOf(since), got, session.DotsOf(cursor), want)
 		}
 	}
 }
@@ -171,7 +174,7 @@ func (w *world) checkRebuildWithoutLog() {
 // context must still be the same.
 func (w *world) checkCopy() {
 	n, isVisible := w.visible()
-	if !isVisible || w.plan.has("forge-put", "forge-claim") {
+	if !isVisible || w.plan.has("forge-put", "forge-old", "forge-claim") {
 		return
 	}
 	if w.hasEqualStamps() && n.head().Listing.HasSaw && w.avoidsKnownFaults { // see testdata/known/copy-swaps-a-tie.txt
@@ -243,7 +246,8 @@ func (w *world) checkListOfSystemMessagesIsMade(n *node) {
 	q.Before, q.After = in.pick("", in.anyMessage()), in.pick("", in.anyMessage())
 	want, wantErr := modelview.Page(n.Tx, space, id, q)
 	got, err := modelview.Page(old.Tx, space, id, q)
-	if a, b := enginetest.Marshal(w, got), enginetest.Marshal(w, want); a != b || fmt.Sprint(err) != fmt.Sprint(wantErr) {
+	a, b := enginetest.Marshal(w, got), enginetest.Marshal(w, want)
+	if a != b || fmt.Sprint(err) != fmt.Sprint(wantErr) {
 		w.Fatalf("after the migration, %+v gives\n%s, %v\nwant\n%s, %v", q, a, err, b, wantErr)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/causeway-sync/causeway/conflict"
 	"github.com/causeway-sync/causeway/conflict/text"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/enginetest"
@@ -15,13 +16,11 @@ import (
 
 // requests make the commands of a client's request. All commands of a request are one batch.
 var requests = map[string]func(in input) []session.Command{
-	"open":   func(in input) []session.Command { return do(in.opening(false)) },
-	"renew":  func(in input) []session.Command { return do(in.opening(true)) },
-	"expire": func(input) []session.Command { return do(session.ExpireSession{}) },
-	"erase":  func(input) []session.Command { return do(session.EraseSession{}) },
-	"move": func(in input) []session.Command {
-		return do(session.Move{To: in.variant("active", "paused", "ended", "reopened")})
-	},
+	"open":     func(in input) []session.Command { return do(in.opening(false)) },
+	"renew":    func(in input) []session.Command { return do(in.opening(true)) },
+	"expire":   func(input) []session.Command { return do(session.ExpireSession{}) },
+	"erase":    func(input) []session.Command { return do(session.EraseSession{}) },
+	"move":     input.move,
 	"label":    input.label,
 	"deadline": input.deadline,
 	// A write to another session takes a number of the node's feed.
@@ -133,6 +132,12 @@ func (in input) opening(renew bool) session.OpenSession {
 	return open
 }
 
+// move makes one of the moves that the present state allows.
+func (in input) move() []session.Command {
+	state, _ := session.StateOf(in.shown.State)
+	return do(session.Move{To: in.variant(conflict.Legal(state)...)})
+}
+
 func (in input) label() []session.Command {
 	labels := map[string]string{"k": fmt.Sprint("v", in.number)}
 	return do([]session.PatchLabels{{Set: labels}, {Remove: []string{"k"}}, session.AddingLabels(labels)}[in.arg%3])
@@ -141,7 +146,8 @@ func (in input) label() []session.Command {
 func (in input) deadline() []session.Command {
 	after := time.Duration(1+in.arg) * time.Hour
 	return do([]session.SetExpiry{
-		{In: after}, {In: after}, {Never: true}, {Never: true, Lifts: true}, {In: after, IfUnused: true}, {In: after, OfKeys: true},
+		{In: after}, {In: after}, {Never: true}, {Never: true, Lifts: true},
+		{In: after, IfUnused: true}, {In: after, OfKeys: true},
 	}[in.arg%6])
 }
 
@@ -172,7 +178,8 @@ func (in input) importOld() []session.Command {
 	draft := in.draft()
 	draft.ID = "m"
 	said := session.Said{Op: fmt.Sprint("old~aaaaaaaa:", in.number+1), At: time.UnixMilli(int64(in.now.Wall) - 5000)}
-	return do(session.Import{Messages: []session.ImportedMessage{{Draft: draft, Record: session.MessageRecord{Said: said}}}})
+	imported := session.ImportedMessage{Draft: draft, Record: session.MessageRecord{Said: said}}
+	return do(session.Import{Messages: []session.ImportedMessage{imported}})
 }
 
 // sayAfter is a message of the client that roams between the nodes, and sends the version that it has seen.
@@ -216,7 +223,8 @@ func (in input) cut() []session.Command {
 func (in input) rewrite() []session.Command {
 	drafts := []session.Draft{in.draft()}
 	if target := in.target(); target.Content != "" && target.Role != session.RoleTool {
-		drafts = append(drafts, session.Draft{Role: target.Role, Content: []byte(target.Content), ToolCalls: []byte(target.ToolCalls)})
+		again := session.Draft{Role: target.Role, Content: []byte(target.Content), ToolCalls: []byte(target.ToolCalls)}
+		drafts = append(drafts, again)
 	}
 	return append(do(session.ClearSession{}), appendOf(drafts...)...)
 }
@@ -245,7 +253,7 @@ func (in input) changeSet(kind session.ChangeKind) []session.Command {
 	return in.adjust(session.Adjustment{Kind: kind, Value: []byte(element)})
 }
 
-// editText inserts the word at the beginning, the end or the middle of a text, deletes a part of the text, or does both.
+// editText inserts the word at the beginning, the end or the middle of a text, deletes a part, or does both.
 func (in input) editText() []session.Command {
 	length := len(in.shown.Texts["t"].Text)
 	edit := text.Edit{Pos: []int{0, length, length / 2}[in.arg%3], Ins: in.word}
@@ -261,7 +269,9 @@ func (in input) editText() []session.Command {
 
 func (in input) call() []session.Command {
 	draft := in.draftBy(session.RoleAssistant)
-	draft.ToolCalls = in.filled(`[{"id":"c","name":"f","arguments":{"a":$}}]`, `[{"id":"c2","name":"g"},{"id":"c","name":"f"}]`)
+	draft.ToolCalls = in.filled(
+		`[{"id":"c","name":"f","arguments":{"a":$}}]`, `[{"id":"c2","name":"g"},{"id":"c","name":"f"}]`,
+	)
 	draft.ID = in.variant("", "", "", "m")
 	return appendOf(draft)
 }
@@ -314,19 +324,22 @@ var (
 		`[{"id":"c","name":"f","arguments":{"a":[1]}}]`,
 		`[{"id":"c2","function":{"name":"g","arguments":"{}"}},{"id":"c","name":"f"}]`,
 		`[{"name":"f"},{"name":"g"},{"name":"f"}]`, `{"name":"g"}`, `[{"id":"c","name":"f"},{"id":"c","name":"f"}]`,
-		`[{"id":"c 1","type":"custom","custom":{"name":"a tool","input":"x"}},{"id":"c","name":"f","arguments":"{\"a\": "}]`,
+		`[{"id":"c 1","type":"custom","custom":{"name":"a tool","input":"x"}},` +
+			`{"id":"c","name":"f","arguments":"{\"a\": "}]`,
 		`[]`, `null`, `"f"`, `[1,{"id":"c3"},{"name":7}]`, `[{"id":"","name":"f","input":null}]`,
 	}
 	contentForms = []string{
 		`""`, `null`, `{"a":1}`, `[{"type":"text","text":"x"}]`, `[1]`, `[]`, `7`, `"x"`, `" "`,
 		`[{"type":"image_url","image_url":{"url":"data:image/png;base64,AAAA"}},{"type":"parcel","id":1}]`,
 		`[{"type":"thinking","thinking":"t","signature":"s"},{"type":"tool_use","id":"c2","name":"f","input":{"a":1}}]`,
-		`[{"type":"tool_result","tool_use_id":"c2","content":"r"},{"type":"text","text":"x","cache_control":{"type":"ephemeral"}}]`,
+		`[{"type":"tool_result","tool_use_id":"c2","content":"r"},` +
+			`{"type":"text","text":"x","cache_control":{"type":"ephemeral"}}]`,
 	}
 	moreForms = []string{
 		``, ``, ``, `{"refusal":"no"}`, `{"parts":[{"functionCall":{"name":"f"}},{"text":"x"}]}`,
 		`{"parts":[{"functionResponse":{"name":"f","response":{"a":1}}}]}`,
-		`{"type":"function_call","call_id":"c","arguments":"[]"}`, `{"type":"reasoning","summary":[],"encrypted_content":"x"}`,
+		`{"type":"function_call","call_id":"c","arguments":"[]"}`,
+		`{"type":"reasoning","summary":[],"encrypted_content":"x"}`,
 		`{"type":"function_call_output","call_id":"c","output":""}`,
 	}
 )

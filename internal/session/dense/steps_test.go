@@ -22,8 +22,11 @@ var events = map[string]func(w *world, n *node, arg int){
 	"release": func(_ *world, n *node, _ int) { n.release() },
 	// Nobody gets the node's ops until the history ends, and nobody waits for them.
 	"vanish": func(_ *world, n *node, _ int) { n.vanished = true },
-	"sweep":  func(w *world, n *node, _ int) { w.sweep(n) },
-	"free":   func(w *world, n *node, _ int) { w.freeReplacedValues(n) },
+	"sweep": func(w *world, n *node, _ int) {
+		w.sweep(n)
+		w.checkSweepHasEmptied(n)
+	},
+	"free": func(w *world, n *node, _ int) { w.freeReplacedValues(n) },
 	// The clock is up to a second ahead, and may be trusted less.
 	"clock": func(_ *world, n *node, arg int) {
 		n.ahead = uint64(arg%3) * 500
@@ -34,6 +37,10 @@ var events = map[string]func(w *world, n *node, arg int){
 	"ghost":       (*world).seeGhost,
 	"forge-put":   (*world).forgePut,
 	"forge-claim": (*world).forgeClaim,
+	// The message of the step put is put again, with a stamp from before the replies that its author had seen.
+	"forge-old": func(w *world, n *node, _ int) {
+		w.forge(n, session.Put{ID: "m", Role: session.RoleUser, Content: []byte(`"forged"`)}, true)
+	},
 }
 
 func (w *world) hasVanished(origin vclock.Origin) bool {
@@ -80,7 +87,7 @@ func (w *world) sweep(n *node) {
 	}
 }
 
-// retry sends one of the last three requests again. Most arguments choose the last one, and another node than its first.
+// retry sends one of the last three requests again. Most arguments choose the last one, and a node that is new to it.
 func (w *world) retry(n *node, arg int) {
 	if len(w.sent) == 0 {
 		return
@@ -123,7 +130,8 @@ func (w *world) forgePut(n *node, seed int) {
 	in := input{node: n, rand: rand.New(rand.NewPCG(uint64(seed), 2))}
 	put := session.Put{
 		ID: in.pick("", "m", "m", "x"), Parent: in.anyMessage(), Content: []byte(`"forged"`),
-		Role: in.pick(session.RoleTool, session.RoleTool, session.RoleAssistant), CallOf: in.pick(in.anyMessage(), "m", "x"),
+		Role:   in.pick(session.RoleTool, session.RoleTool, session.RoleAssistant),
+		CallOf: in.pick(in.anyMessage(), "m", "x"),
 	}
 	if put.CallOf != "" {
 		put.CallIndex = uint32(in.rand.IntN(3))
@@ -158,7 +166,8 @@ func (w *world) forge(n *node, body session.Body, early bool) {
 	if !head.Visible() || last.Seq != head.Vector.At(feed.Origin) {
 		return
 	}
-	op := session.Op{Dot: vclock.Dot{Origin: feed.Origin, Seq: last.Seq + 1}, Space: space, Session: id, Deps: head.Vector, Body: body}
+	dot := vclock.Dot{Origin: feed.Origin, Seq: last.Seq + 1}
+	op := session.Op{Dot: dot, Space: space, Session: id, Deps: head.Vector, Body: body}
 	op.Stamp.Wall = max(n.now.Wall, head.Latest.Wall+1)
 	if early {
 		op.Stamp.Wall -= 2000

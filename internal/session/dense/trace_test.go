@@ -13,7 +13,8 @@ import (
 // describeOp returns an op as one line of a trace.
 func describeOp(op *session.Op) string {
 	return fmt.Sprintf("%v at %d saw %v key %q: %s %s",
-		op.Dot, op.Stamp.Wall%100_000, session.DotsOf(op.Deps), op.Key, reflect.TypeOf(op.Body).Name(), describeValue(reflect.ValueOf(op.Body)))
+		op.Dot, op.Stamp.Wall%100_000, session.DotsOf(op.Deps), op.Key,
+		reflect.TypeOf(op.Body).Name(), describeValue(reflect.ValueOf(op.Body)))
 }
 
 // describeValue is like the verb %+v, but leaves out empty fields, and prints bytes as text.

@@ -31,7 +31,8 @@ func (n *node) read() spec.Session {
 		Status: spec.Visible, Order: doc.Order, State: doc.State, Labels: doc.Labels, Context: string(doc.Context),
 		CreatedAt: uint64(doc.CreatedAt.UnixMilli()), UpdatedAt: uint64(doc.UpdatedAt.UnixMilli()),
 		Tree: n.readTree(), Listing: enginetest.IDsOf(n.Messages(id, session.Query{})), Texts: n.readTexts(doc.Texts),
-		Claims: n.readClaims(), Approvals: n.readApprovals(), Conflicts: n.readConflicts(doc), MissingOps: doc.MissingOps,
+		Claims: n.readClaims(), Approvals: n.readApprovals(), Conflicts: n.readConflicts(doc),
+		MissingOps: doc.MissingOps,
 	}
 	if doc.ExpiresAt != nil {
 		s.ExpiresAt = uint64(doc.ExpiresAt.UnixMilli())
@@ -48,9 +49,9 @@ func (n *node) read() spec.Session {
 func (n *node) readTree() (tree []spec.Message) {
 	page := n.Messages(id, session.Query{Tree: true})
 	for _, m := range page {
-		replies := slices.DeleteFunc(slices.Clone(page), func(other session.Message) bool { return other.Parent != m.ID })
+		replies := slices.DeleteFunc(slices.Clone(page), func(r session.Message) bool { return r.Parent != m.ID })
 		if !slices.Equal(m.Children, enginetest.IDsOf(replies)) {
-			n.TB.Fatalf("%s gives %s the children %v, and the replies %v", n.name, m.ID, m.Children, enginetest.IDsOf(replies))
+			n.TB.Fatalf("%s gives %s the children %v, want %v", n.name, m.ID, m.Children, enginetest.IDsOf(replies))
 		}
 		tree = append(tree, spec.Message{
 			ID: m.ID, Parent: m.Parent, Op: m.Dot.String(), Role: m.Role, Content: string(m.Content),

@@ -165,12 +165,16 @@ func (w *world) judge(n *node) {
 	}
 }
 
+func (w *world) opsIn(version vclock.Vector) []session.Op {
+	return slices.DeleteFunc(slices.Clone(w.ops), func(op session.Op) bool { return !version.Covers(op.Dot) })
+}
+
 // specify returns the session that consists of the ops which a version covers.
 func (w *world) specify(version vclock.Vector) spec.Session {
 	s, isKnown := w.specified[version.String()]
 	if !isKnown {
 		var err error
-		s, err = spec.Of(slices.DeleteFunc(slices.Clone(w.ops), func(op session.Op) bool { return !version.Covers(op.Dot) }))
+		s, err = spec.Of(w.opsIn(version))
 		if err != nil {
 			w.Fatal(err)
 		}

@@ -120,7 +120,8 @@ func (c contextWrites) counterAt(path string) (sum *big.Int) {
 	return sum
 }
 
-// setAt returns the set at a path as a sorted array, or "" if it is empty. An insertion wins against a concurrent removal.
+// setAt returns the set at a path as a sorted array, or "" if it is empty. An insertion wins against a concurrent
+// removal.
 func (c contextWrites) setAt(path string) string {
 	setting, _ := c.setting(path)
 	inserting, removing := c.changing(path, session.SetInsert), c.changing(path, session.SetRemove)
@@ -202,7 +203,8 @@ func (s *Session) partAt(c contextWrites, path string) part {
 	return leaf
 }
 
-// leafAt chooses among the value, the counter and the set at a path, in that order. A counter is added to a whole number.
+// leafAt chooses among the value, the counter and the set at a path, in that order. A counter is added to a value
+// that is a whole number.
 func (s *Session) leafAt(c contextWrites, path string) (leaf part) {
 	setting, valueOf := c.setting(path)
 	if writers := standing(setting, setting); len(writers) > 0 {

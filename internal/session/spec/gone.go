@@ -8,7 +8,7 @@ import (
 )
 
 // Gone returns the ops whose content must leave every disk, because an erasure, a removal or a redaction has taken it.
-// It wants all ops of a session. What the reuse of an expired name has removed may stay until retention frees it.
+// What the reuse of an expired name has removed may stay until retention frees it.
 func Gone(ops []session.Op) (gone []vclock.Dot, _ error) {
 	h, err := newHistory(ops)
 	if err != nil {
@@ -30,8 +30,11 @@ func (h history) isTaken(o *op, list messages) bool {
 		return m == nil || !slices.Contains(m.puts, o) || h.isRedacted(m)
 	}
 	if x, edits := o.Body.(session.Edit); edits {
-		m := list.find(x.Message)
-		return m == nil || !o.saw(m.puts...) || h.isRedacted(m)
+		if m := list.find(x.Message); m != nil && o.saw(m.puts...) {
+			return h.isRedacted(m)
+		}
+		// Its message is removed, or only missing.
+		return o.saw(where(h, func(put *op, _ session.Put) bool { return session.MessageID(&put.Op) == x.Message })...)
 	}
 	if x, completes := o.Body.(session.Complete); completes {
 		isItsClaim := func(claim *op) bool { return claim.Dot == x.Claim }

@@ -134,7 +134,8 @@ func (s *Session) outlivesKeys(h history, deadline *op) bool {
 		slices.ContainsFunc(stored.paths(), isBesideKeys) || slices.ContainsFunc(h, isLaterKey)
 }
 
-// Owner is the node at which the user wrote last. Epoch counts the moves between nodes. Both are empty without messages.
+// Owner is the node at which the user wrote last. Epoch counts the moves between nodes. Both are empty in a
+// session without messages.
 type Owner struct {
 	Node  string
 	Epoch uint64

@@ -169,7 +169,9 @@ func (list messages) hasParentOf(m *message) bool {
 	if parent == nil {
 		return m.put().Parent == ""
 	}
-	return slices.ContainsFunc(parent.puts, func(put *op) bool { return m.shown().saw(put) && byStamp(put, m.shown()) < 0 })
+	return slices.ContainsFunc(parent.puts, func(put *op) bool {
+		return m.shown().saw(put) && byStamp(put, m.shown()) < 0
+	})
 }
 
 // trunk merges the orders that no later order has replaced. It also returns those of them that still name a message.

@@ -138,7 +138,8 @@ func (s *Session) setApprovals(h history) {
 			at := slices.IndexFunc(approvals, func(a *Approval) bool { return a.key == x.Key && a.Call == call })
 			if at < 0 {
 				at = len(approvals)
-				approvals = append(approvals, &Approval{Call: call, Message: callerIn(x.Key), Request: step, key: x.Key})
+				asked := Approval{Call: call, Message: callerIn(x.Key), Request: step, key: x.Key}
+				approvals = append(approvals, &asked)
 			}
 			a = approvals[at]
 		}
