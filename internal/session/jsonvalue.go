@@ -18,7 +18,7 @@ type JSONObject = map[string]JSONValue
 // DecodeChecked decodes JSON as a [json.Decoder] with UseNumber does, which would check the syntax again, byte by byte.
 //
 // HAZARD: [checkJSON] must have accepted b.
-func DecodeChecked(b []byte) any { return (&checkedJSON{b}).value() }
+func DecodeChecked(b []byte) JSONValue { return (&checkedJSON{b}).value() }
 
 // checkedJSON is what remains to be read of valid JSON.
 type checkedJSON struct{ rest []byte }

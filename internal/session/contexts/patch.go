@@ -61,7 +61,7 @@ func leavesWithin(l *session.ContextLeaves, list []session.Leaf) bool {
 
 // PatchLeaves returns the leaves that apply patch to the shown context: those that are new, changed or named by the patch, and
 // deletions of those that vanish. It also deletes losing concurrent values where the patch writes, so a write resolves the conflict.
-func PatchLeaves(shown, patch map[string]any, l *session.ContextLeaves) ([]session.Leaf, error) {
+func PatchLeaves(shown, patch session.JSONObject, l *session.ContextLeaves) ([]session.Leaf, error) {
 	before, err := session.Flatten(shown)
 	if err != nil {
 		return nil, err
