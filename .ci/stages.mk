@@ -289,7 +289,7 @@ endurance:
 
 # explore: the same tools with fresh seeds, which can meet known issues (needs root; MINUTES=10 for each part).
 explore:
-	$(MAKE) -k explore-properties explore-seeds explore-judge-none explore-judge-neighbours explore-judge-pack explore-regions explore-pairs \
+	$(MAKE) -k explore-properties explore-dense explore-seeds explore-judge-none explore-judge-neighbours explore-judge-pack explore-regions explore-pairs \
 	  judge backups powercuts soak-tests
 
 soak-seeds:
@@ -320,6 +320,9 @@ soak-tests:
 explore-properties:
 	RAPID_SEED=$(FIRST_SEED) RAPID_CHECKS=1000 $(SHIPPED) $(GO) test -count=1 -timeout 0 $$($(GO) list -f '{{.ImportPath}} {{.TestImports}} {{.XTestImports}}' ./... | awk '/pgregory|datatest/ {print $$1}') \
 	  $$(grep -rlE --include='*_test.go' 'need\.(Seed|Rand)\(' . | xargs dirname | sort -u)
+
+explore-dense:
+	RAPID_SEED=$(FIRST_SEED) CAUSEWAY_DENSE=$$((5000 * $(MINUTES))) $(SHIPPED) $(GO) test -count=1 -timeout 0 -run Drawn ./internal/session/dense
 
 explore-seeds: build
 	./$(BIN) sim explore --minutes $(MINUTES) --seeds 0 --first-seed $(FIRST_SEED)
