@@ -270,6 +270,8 @@ func allChanges(t testing.TB, node, session string) *follower {
 // flap: each gets every change once, after what it depends on. So does a program
 // with package client that is moved between the edges, and what it writes is there
 // once.
+//
+//test:system computes for five seconds or more
 func TestFollowAnywhere(t *testing.T) { e2etest.Virtual(t, testFollowAnywhere) }
 
 func testFollowAnywhere(t *testing.T) {

@@ -1,5 +1,5 @@
 // Package e2e tests whole clusters. Most tests run in virtual time, by [e2etest.Virtual]. The others need processes or
-// real sockets, and say why after the marker //test:system.
+// real sockets, and say why after the marker //test:system. That marker also keeps the longest tests out of `make test`.
 //
 // Files with a common prefix have one subject:
 //

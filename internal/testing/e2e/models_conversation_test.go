@@ -202,6 +202,8 @@ func number(t *testing.T, variable string, usual uint64) uint64 {
 
 // No request is refused in conversations with cuts, edits, redactions, attachments, late files and results, and a
 // moving window.
+//
+//test:system computes for five seconds or more
 func TestNoRequestIsRefused(t *testing.T) { e2etest.Virtual(t, testNoRequestIsRefused) }
 
 func testNoRequestIsRefused(t *testing.T) {
@@ -257,6 +259,8 @@ func testNoRequestIsRefused(t *testing.T) {
 }
 
 // Each file reaches each API as the file, as its text, or as a note with its name.
+//
+//test:system computes for five seconds or more
 func TestEachAttachment(t *testing.T) { e2etest.Virtual(t, testEachAttachment) }
 
 func testEachAttachment(t *testing.T) {
@@ -299,6 +303,8 @@ func (p *page) extends(before *page) bool {
 }
 
 // With a window that moves in steps, most requests of a long conversation can use the prompt cache, and keep their thinking.
+//
+//test:system computes for five seconds or more
 func TestWindowMovesInSteps(t *testing.T) { e2etest.Virtual(t, testWindowMovesInSteps) }
 
 func testWindowMovesInSteps(t *testing.T) {

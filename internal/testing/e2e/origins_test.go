@@ -160,6 +160,8 @@ func takesLongVersions(t *testing.T, node string, mornings int) {
 
 // A cluster goes on when its origins no longer fit into one message of an attach, an op or a header. It shortens its versions, and still
 // takes the long ones that clients have stored.
+//
+//test:system computes for five seconds or more
 func TestOriginsBeyondTheLimitsOfAVersion(t *testing.T) {
 	e2etest.Virtual(t, testOriginsBeyondTheLimitsOfAVersion)
 }

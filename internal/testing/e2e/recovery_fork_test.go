@@ -101,6 +101,8 @@ func (s *snapshot) wantMessages(id string, want int) {
 
 // After a snapshot of its memory the core holds more of the edge's feed, or other content. The edge takes a new origin and
 // stores its ops again.
+//
+//test:system computes for five seconds or more
 func TestMemorySnapshot(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
@@ -161,6 +163,8 @@ func testMemorySnapshotWithManyWrites(t *testing.T) {
 }
 
 // The stream cannot refuse a packed frame that forks. The stores do, and the edge makes its ops again.
+//
+//test:system computes for five seconds or more
 func TestSnapshotWithPackedFrames(t *testing.T) {
 	t.Parallel()
 	for name, start := range map[string]func(testing.TB, int) *e2etest.Cluster{"plain": e2etest.NewCluster, "founded": e2etest.NewFounded} {

@@ -299,6 +299,8 @@ func aLateValueOutlivesAClearing(t *testing.T, c *e2etest.Cluster, clearAt e2ete
 }
 
 // The edge no longer sends the files of replaced values when it learns of the clearing. Its other writes must not wait for them.
+//
+//test:system computes for five seconds or more
 func TestReplacedLateValuesHoldUpNothing(t *testing.T) {
 	t.Parallel()
 	e2etest.InBothWays(t, 2, replacedLateValuesHoldUpNothing)

@@ -113,6 +113,8 @@ func testRetryAtAnotherEdge(t *testing.T) {
 // The long version: behind a cut link 1,000 messages and 200 context patches
 // on each side, half of them in the same ten sessions. Healed, every replica
 // shows the same order and the same conflicts, nothing lost, nothing twice.
+//
+//test:system computes for five seconds or more
 func TestLongCutConverges(t *testing.T) { e2etest.Virtual(t, testLongCutConverges) }
 
 func testLongCutConverges(t *testing.T) {

@@ -89,6 +89,8 @@ func (e *editor) patch(t testing.TB, edits ...text.Edit) {
 // TestTextOfThreeEdgesWithCutLinks edits one text at three edges whose links are
 // cut, 2,000 edits each, one of them killed and started again in between. Healed,
 // every node has one text, with every word in it once.
+//
+//test:system computes for five seconds or more
 func TestTextOfThreeEdgesWithCutLinks(t *testing.T) {
 	e2etest.Virtual(t, testTextOfThreeEdgesWithCutLinks)
 }

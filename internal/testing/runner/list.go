@@ -19,7 +19,7 @@ type testPackage struct {
 	path   string   // relative to the module
 	raced  []string // the names of its tests without the marker //test:norace
 	norace []string // the names of its tests with that marker
-	system []string // those of all these that have the marker //test:system
+	system []string // those of all these that have either marker, //test:system or //test:norace
 	slow   []string // those that begin with need.Full or need.Integrations
 
 	integrations []string // the names of the tests that begin with need.Integrations
@@ -92,7 +92,7 @@ func (p *testPackage) addTests(source string) {
 	}
 	for _, match := range testFunc.FindAllStringSubmatch(source, -1) {
 		markers, name := match[1], match[2]
-		if strings.Contains(markers, "//test:system") {
+		if markers != "" { // a test that is too large for the race detector is too large for a plain `make test`
 			p.system = append(p.system, name)
 		}
 		if strings.Contains(markers, "//test:norace") {

@@ -105,10 +105,10 @@ func TestSystemTestsAreLeftToTheirStage(t *testing.T) {
 	t.Parallel()
 	mixed, marked, whole := testPackage{path: "mixed"}, testPackage{path: "marked"}, testPackage{path: "core"}
 	mixed.addTests("func TestPlain(t *testing.T) {}\n//test:system Node\n//test:norace large\nfunc TestNode(t *testing.T) {}\n")
-	marked.addTests("//test:system root\nfunc TestRoot(t *testing.T) {}\n")
+	marked.addTests("//test:system root\nfunc TestRoot(t *testing.T) {}\n//test:norace large\nfunc TestLarge(t *testing.T) {}\n")
 	whole.addTests("func TestCore(t *testing.T) {}\n")
 	packages := []testPackage{mixed, marked, whole}
-	for system, want := range map[bool][]string{false: {"TestPlain"}, true: {"TestNode", "TestRoot", "TestCore"}} {
+	for system, want := range map[bool][]string{false: {"TestPlain"}, true: {"TestNode", "TestRoot", "TestLarge", "TestCore"}} {
 		passes, err := plan(options{system: system}, packages)
 		if err != nil {
 			t.Fatal(err)

@@ -9,7 +9,7 @@ import (
 )
 
 // This file divides the tests between `make test`, which needs only Go, and `make test-system`.
-// A test is a system test if its package is in systemPackages, or if it has the marker //test:system.
+// A test is a system test if its package is in systemPackages, or if it has the marker //test:system or //test:norace.
 
 // markedAsSystem returns the names of the system tests of all packages that also have other tests.
 func markedAsSystem(packages []testPackage) ([]string, error) {
@@ -22,7 +22,7 @@ func markedAsSystem(packages []testPackage) ([]string, error) {
 		for _, test := range p.tests() {
 			// -skip and -run apply to all packages of a pass, so the test without the marker would change its stage too.
 			if slices.Contains(marked, test) && !slices.Contains(p.system, test) {
-				return nil, fmt.Errorf("%s of %s has the name of a test with the marker //test:system: rename one", test, p.path)
+				return nil, fmt.Errorf("%s of %s has the name of a test with a marker //test: in another package: rename one", test, p.path)
 			}
 		}
 	}
@@ -35,7 +35,7 @@ func withoutSystemTests(passes []pass, marked []string) []pass {
 		passes[i].flags = slices.Concat(p.flags, []string{"-skip=" + anyOf(marked)})
 		passes[i].env = slices.Concat(p.env, []string{need.OnlyGo})
 	}
-	const reason = "system tests, with processes, real sockets or other programs: run `make test-system`"
+	const reason = "system tests, with processes, real sockets, other programs or large inputs: run `make test-system`"
 	return append(passes, pass{name: "system", packages: []string{"./..."}, omitted: reason})
 }
 
@@ -51,11 +51,13 @@ func planSystem(packages []testPackage, marked []string) []pass {
 	var slow []pass
 	for _, p := range packages {
 		switch {
-		case systemPackages.has(p.path) && p.hasOnly(p.slow):
+		case !systemPackages.has(p.path) && len(p.system) == 0:
+			continue
+		case p.hasOnly(p.slow):
 			slow = append(slow, slowPass(p))
 		case systemPackages.has(p.path):
 			whole.add(p.path)
-		case len(p.system) > 0:
+		default:
 			mixed.add(p.path)
 		}
 	}
