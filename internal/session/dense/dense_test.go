@@ -83,7 +83,7 @@ func TestKeptPlans(t *testing.T) {
 	})
 }
 
-// Whoever mends a known fault moves its plan to testdata/plans, and removes its condition from the law.
+// Whoever mends a known fault moves its plan to testdata/plans, and removes its use of avoidsKnownFaults.
 func TestKnownFaults(t *testing.T) {
 	t.Parallel()
 	forEachPlan(t, "testdata/known", func(t *testing.T, p plan) {

@@ -55,7 +55,7 @@ func (w *world) Logf(format string, args ...any) {
 // options say how a plan is run.
 type options struct {
 	further           []law            // beyond the laws that every history must obey
-	avoidsKnownFaults bool             // a law passes over the histories that may show a fault of testdata/known
+	avoidsKnownFaults bool             // the run leaves out what can show a fault of testdata/known
 	trace             *strings.Builder // may be nil
 }
 

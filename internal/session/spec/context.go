@@ -21,22 +21,6 @@ func (h history) contextWrites() contextWrites {
 	return slices.DeleteFunc(writes, func(w write) bool { return h.isCleared(w[0]) })
 }
 
-// removesOnlyCleared reports whether an op does nothing but remove elements from sets, and a concurrent clearing has
-// taken each insertion of those that its author had seen. Nothing is left of such an op.
-func (h history) removesOnlyCleared(o *op) bool {
-	x, adjusts := o.Body.(session.Adjust)
-	if !adjusts || !slices.ContainsFunc(h.clearings(), func(clearing *op) bool { return !o.saw(clearing) }) {
-		return false
-	}
-	for _, change := range x.Changes {
-		insertions := slices.Concat(h.contextWrites().changing(change.Path, session.SetInsert)[string(change.Value)]...)
-		if change.Kind != session.SetRemove || o.saw(insertions...) {
-			return false
-		}
-	}
-	return true
-}
-
 func leavesOf(body session.Body) []session.Leaf {
 	if x, opens := body.(session.Open); opens {
 		return x.Context

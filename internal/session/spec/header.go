@@ -128,10 +128,9 @@ func (s *Session) setTimes(h history, opening *op) {
 // that a client can store, or a key that was set later and without a deadline.
 func (s *Session) outlivesKeys(h history, deadline *op) bool {
 	isBesideKeys := func(path string) bool { return !strings.HasPrefix(path+"/", "/"+session.KeysMember+"/") }
-	stored := slices.DeleteFunc(h.contextWrites(), func(w write) bool { return h.removesOnlyCleared(w[0]) })
 	isLaterKey := func(o *op) bool { return o.Lasting && o.Made().Wall > deadline.Made().Wall }
 	return len(s.Tree) > 0 || len(h.claims()) > 0 || len(all[session.TextEdit](h)) > 0 ||
-		slices.ContainsFunc(stored.paths(), isBesideKeys) || slices.ContainsFunc(h, isLaterKey)
+		slices.ContainsFunc(h.contextWrites().paths(), isBesideKeys) || slices.ContainsFunc(h, isLaterKey)
 }
 
 // Owner is the node at which the user wrote last. Epoch counts the moves between nodes. Both are empty in a
