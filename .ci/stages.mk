@@ -336,12 +336,13 @@ explore-regions: build
 explore-pairs:
 	$(MAKE) pairs-setups ARGS="--seed $(FIRST_SEED) --operations $$((500 * $(MINUTES)))"
 
-# mistakes-test: the simulator, the random tester and the judge of restores still catch every seeded mistake.
+# mistakes-test: the simulator, the dense and the random tester and the judge of restores still catch every seeded mistake.
 mistakes-test: build
 	python3 -m judge.pairs.mistakes $(BIN)
 	python3 -m judge.pairs.askers $(BIN)
 	python3 -m judge.restores $(BIN) --mistakes
 	$(SHIPPED) $(GO) test -count=1 -tags soak -timeout 0 -run '^Test(MistakesAreCaught|HarmlessChangesPass)$$' ./sim/mistakes
+	$(SHIPPED) $(GO) test -count=1 -tags soak -timeout 0 -run '^TestMistakesAreFound$$' ./internal/session/dense
 
 # mistakes: makes each seeded mistake, looks for the seeds that catch it, and writes them down (an hour). It rewrites
 # sim/mistakes/testdata/caught.txt and sim/mistakes/README.md.
