@@ -110,7 +110,7 @@ func parseStep(words []string) (s step, ok bool) {
 func shrink(p plan, fails func(plan) bool) plan {
 	for shrunk := true; shrunk; {
 		shrunk = false
-		for i := len(p) - 1; i >= 0; i-- {
+		for i := range slices.Backward(p) {
 			variants := p.simplerAt(i)
 			if at := slices.IndexFunc(variants, fails); at >= 0 {
 				p = variants[at]
