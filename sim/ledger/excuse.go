@@ -108,7 +108,7 @@ func (l *Write) destroyed(left, disputed map[*Op]bool) *Excuse {
 	switch {
 	case l.Latest(left) != nil:
 		return nil
-	case disputed[l.Ops[len(l.Ops)-1]]:
+	case slices.ContainsFunc(l.Ops, func(op *Op) bool { return disputed[op] }):
 		return &forkLost
 	case l.author != nil && l.author.Departed():
 		return &nodeGone
