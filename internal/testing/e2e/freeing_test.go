@@ -10,7 +10,6 @@ import (
 	"github.com/causeway-sync/causeway/edge"
 	"github.com/causeway-sync/causeway/internal/sync/sweep"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
-	"github.com/causeway-sync/causeway/internal/testing/need"
 )
 
 // writeNotes sets the value /notes of the session s.
@@ -74,7 +73,6 @@ func testReplacedValueWaitsForItsEdges(t *testing.T) {
 
 // The core is restored to a time before messages that the edge has dropped. They are lost, and the conversation goes on.
 func TestLostHistoryHoldsUpNothing(t *testing.T) {
-	need.Full(t)
 	e2etest.Virtual(t, testLostHistoryHoldsUpNothing)
 }
 

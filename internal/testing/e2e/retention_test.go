@@ -6,7 +6,6 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
-	"github.com/causeway-sync/causeway/internal/testing/need"
 )
 
 type latePage struct {
@@ -93,7 +92,6 @@ func TestLateFirstTryBringsAFreedValueBack(t *testing.T) {
 }
 
 func testLateFirstTryBringsAFreedValueBack(t *testing.T) {
-	need.Full(t) // the core takes most of a minute to miss an edge
 	const path = e2etest.Sessions + "/s"
 	c := e2etest.NewCluster(t, 0)
 	c.Core.End(t)

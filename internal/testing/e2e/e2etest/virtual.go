@@ -71,11 +71,20 @@ func Virtual(t *testing.T, test func(t *testing.T)) {
 	// Virtual time begins in the year 2000, and nodes distrust such a clock. The test begins a little after now, so that
 	// the real dates of its files always lie in its past, however slowly the machine runs it.
 	begin := time.Now().Add(hangAfter)
+	if skipped := runInBubble(t, begin, test); skipped {
+		t.SkipNow() // package synctest would report the test as passed
+	}
+}
+
+// runInBubble runs a test from a virtual time on, and reports whether the test has skipped itself.
+func runInBubble(t *testing.T, begin time.Time, test func(t *testing.T)) (skipped bool) {
 	defer ignoreLeftGoroutines()
 	synctest.Test(t, func(t *testing.T) {
+		t.Cleanup(func() { skipped = t.Skipped() })
 		time.Sleep(time.Until(begin))
 		test(t)
 	})
+	return skipped
 }
 
 // ignoreLeftGoroutines ends the panic by which package synctest reports goroutines that outlive a test.
