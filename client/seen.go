@@ -6,7 +6,7 @@ import (
 	"sync"
 	"sync/atomic"
 
-	lru "github.com/hashicorp/golang-lru"
+	lru "github.com/hashicorp/golang-lru/v2"
 
 	"github.com/causeway-sync/causeway/session"
 )
@@ -22,10 +22,10 @@ const headerBehind = "Causeway-Behind"
 const maxSeen = 16384
 
 // versions has what the client saw of the sessions that it used last.
-type versions struct{ byPath *lru.Cache }
+type versions struct{ byPath *lru.Cache[string, *seen] }
 
 func newVersions() (*versions, error) {
-	cache, err := lru.New(maxSeen)
+	cache, err := lru.New[string, *seen](maxSeen)
 	return &versions{cache}, err
 }
 
@@ -33,7 +33,7 @@ func newVersions() (*versions, error) {
 func (v *versions) of(path string) *seen {
 	for {
 		if entry, ok := v.byPath.Get(path); ok {
-			return entry.(*seen)
+			return entry
 		}
 		v.byPath.ContainsOrAdd(path, &seen{})
 	}

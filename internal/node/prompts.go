@@ -4,7 +4,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/hashicorp/golang-lru/simplelru"
+	"github.com/hashicorp/golang-lru/v2/simplelru"
 
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/session"
@@ -22,7 +22,7 @@ const maxPromptSessions = 50_000
 // The zero value is empty, and is safe for concurrent use.
 type shownPrompts struct {
 	mu       sync.Mutex
-	sessions *simplelru.LRU
+	sessions *simplelru.LRU[promptKey, *shownViews]
 }
 
 // promptKey names a session in [shownPrompts].
@@ -41,8 +41,7 @@ func (s *shownPrompts) viewsOf(space, id string) *shownViews {
 	if s.sessions == nil {
 		return nil
 	}
-	found, _ := s.sessions.Get(promptKey{space, id})
-	v, _ := found.(*shownViews)
+	v, _ := s.sessions.Get(promptKey{space, id})
 	return v
 }
 
@@ -58,7 +57,8 @@ func (s *shownPrompts) noteShown(space, id string, page *session.ModelPage) {
 	if v == nil {
 		v = new(shownViews)
 		if s.sessions == nil {
-			s.sessions, _ = simplelru.NewLRU(maxPromptSessions, nil) // it fails only for a size below 1
+			// NewLRU fails only for a size below 1.
+			s.sessions, _ = simplelru.NewLRU[promptKey, *shownViews](maxPromptSessions, nil)
 		}
 		s.sessions.Add(promptKey{space, id}, v)
 	}

@@ -1,7 +1,7 @@
 package session
 
 import (
-	lru "github.com/hashicorp/golang-lru"
+	lru "github.com/hashicorp/golang-lru/v2"
 
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -32,21 +32,17 @@ type partName struct {
 }
 
 // decoded is an LRU cache. It is safe for concurrent use.
-type decoded[K comparable, V any] struct{ cache *lru.Cache }
+type decoded[K comparable, V any] struct{ cache *lru.Cache[K, V] }
 
 func newDecoded[K comparable, V any](size int) decoded[K, V] {
-	cache, err := lru.New(size)
+	cache, err := lru.New[K, V](size)
 	if err != nil {
 		panic(err) // the size is not positive
 	}
 	return decoded[K, V]{cache}
 }
 
-func (d decoded[K, V]) get(key K) (V, bool) {
-	kept, _ := d.cache.Get(key)
-	v, ok := kept.(V)
-	return v, ok
-}
+func (d decoded[K, V]) get(key K) (V, bool) { return d.cache.Get(key) }
 
 // put caches a value if it has at least leastDecoded origins.
 func (d decoded[K, V]) put(key K, v V, origins int) {

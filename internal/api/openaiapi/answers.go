@@ -37,7 +37,7 @@ func (e *Endpoint) rememberAnswer(t *turn, output []fields) {
 	for _, item := range output {
 		if len(item.text("call_id")) >= distinctCallID || len(plainText(item["content"])) >= distinctText {
 			key := answerKey(&t.cmd, gistOf(item))
-			if other, known, _ := e.answers.PeekOrAdd(key, o); known && other.(origin).chain != o.chain {
+			if other, known, _ := e.answers.PeekOrAdd(key, o); known && other.chain != o.chain {
 				e.answers.Add(key, origin{})
 			}
 		}
@@ -52,8 +52,7 @@ func (e *Endpoint) recognise(c *Call, items []session.Draft, withQuestion bool) 
 	}
 	gists := gistsOf(items)
 	for _, g := range slices.Backward(gists) {
-		found, _ := e.answers.Get(answerKey(&c.Command, g))
-		o, _ := found.(origin)
+		o, _ := e.answers.Get(answerKey(&c.Command, g))
 		if o.chain != "" && (!withQuestion || slices.ContainsFunc(gists, func(g resent.Item) bool { return keyOf(g.Words) == o.question })) {
 			c.cited = append(c.cited, ref{session: o.chain})
 			return

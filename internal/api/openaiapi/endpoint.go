@@ -21,7 +21,7 @@ import (
 	"strings"
 	"time"
 
-	lru "github.com/hashicorp/golang-lru"
+	lru "github.com/hashicorp/golang-lru/v2"
 
 	"github.com/causeway-sync/causeway/internal/format/responses"
 	"github.com/causeway-sync/causeway/internal/modelserver"
@@ -60,12 +60,12 @@ type Endpoint struct {
 	node    *service.Guard
 	runs    *runs
 	calls   calls
-	answers *lru.Cache // see [answerKey]
+	answers *lru.Cache[string, origin] // see [answerKey]
 }
 
 // New returns an endpoint.
 func New(o Options) *Endpoint {
-	answers, _ := lru.New(knownAnswers) // it fails only for a size below 1
+	answers, _ := lru.New[string, origin](knownAnswers) // it fails only for a size below 1
 	return &Endpoint{o: o, node: o.Node, answers: answers, runs: newRuns(o.Budget.Size() / keptShare)}
 }
 
