@@ -25,10 +25,8 @@ import (
 //go:embed index.html
 var page []byte
 
-// Handler serves the page at / and the client beside it, for a node at the same origin.
-func Handler() http.Handler { return HandlerFor("/") }
-
-// HandlerFor is [Handler] for the nodes at these URLs. The page can reach no others: a
+// HandlerFor serves the page at / and the client beside it, for the nodes at these URLs.
+// The page can reach no others: a
 // Content-Security-Policy says so to the browser.
 func HandlerFor(nodes ...string) http.Handler {
 	type node struct {

@@ -152,15 +152,6 @@ func prefixWithRoom(space, session string, room int) []byte {
 	return append(append(b, session...), 0)
 }
 
-// ValuesPrefix returns the prefix of all values of a context, given the key of one of them. For other keys it returns "". Each patch
-// of the context scans this prefix.
-func ValuesPrefix(key string) string {
-	if _, within, kind := OwnerOfKey(key); kind == RecRegister {
-		return within
-	}
-	return ""
-}
-
 // OwnerOfKey returns the session that a key names, as its space, a zero byte and its id. A key that names no session is its
 // own owner. For a key below [Prefix], it also returns the kind of the record, and the prefix of the session's records of that kind.
 func OwnerOfKey[K string | []byte](key K) (owner, within K, kind byte) {

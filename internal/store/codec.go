@@ -17,7 +17,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/store/kv"
 )
 
-// encryptedVersion begins the envelope of an encrypted value, in the place of the version of [kv.Seal]. What follows is
+// encryptedVersion begins the envelope of an encrypted value, in the place of the version of [kv.AppendSealed]. What follows is
 // sealed by the key ring for the record's key, so it needs no checksum.
 const encryptedVersion = 2
 

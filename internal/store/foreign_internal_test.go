@@ -41,7 +41,7 @@ func TestForeignOutlastsARestart(t *testing.T) {
 		t.Fatal(err)
 	}
 	err = db.Update(func(txn *badger.Txn) error {
-		return txn.Set(commitKey, kv.Seal(commitKey, binary.BigEndian.AppendUint64(nil, 2)))
+		return txn.Set(commitKey, kv.AppendSealed(nil, commitKey, binary.BigEndian.AppendUint64(nil, 2)))
 	})
 	if err := errors.Join(err, db.Close()); err != nil {
 		t.Fatal(err)

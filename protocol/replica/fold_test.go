@@ -260,7 +260,7 @@ func (p *peer) repair(tx session.Tx, key []byte, how repair.Plan, from *peer, kn
 }
 
 func (p *peer) restore(tx session.Tx, ask protocol.OpAsk, from *peer) error {
-	ask, err := repair.OpQuestion(tx, ask)
+	ask, err := repair.OpQuestion(tx, ask, nil)
 	if err != nil {
 		return err
 	}
@@ -269,7 +269,7 @@ func (p *peer) restore(tx session.Tx, ask protocol.OpAsk, from *peer) error {
 		answer, err = repair.AnswerOp(r, ask)
 		return err
 	})
-	return repair.RestoreOp(tx, "b", ask, answer)
+	return repair.RestoreOp(tx, "b", ask, answer, false)
 }
 
 // damage is what stands in the way of reading feed a~1, nil if nothing does.
@@ -435,7 +435,7 @@ func TestAttachBesideDamagedFolds(t *testing.T) {
 	key := append(session.FoldsPrefix(space), "a~1\x00\x00\x00\x00\x00\x00\x00\x00\x02"...)
 	state := func(holds vclock.Seq) (state protocol.FeedState, damage error) {
 		core.view(func(r session.Reader) error {
-			in, bad, err := delivery.AttachAsked(r, protocol.Attach{Part: protocol.Part{N: 1}, Spaces: []protocol.SpaceHeads{{Space: space, Feeds: []protocol.OriginHead{
+			in, bad, err := new(delivery.Reads).AttachAsked(r, protocol.Attach{Part: protocol.Part{N: 1}, Spaces: []protocol.SpaceHeads{{Space: space, Feeds: []protocol.OriginHead{
 				{Origin: "a~1", Seq: holds}}}}}, true)
 			for _, f := range in.Held[0].Feeds {
 				if f.Origin == "a~1" {

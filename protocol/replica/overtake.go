@@ -51,22 +51,6 @@ func DateWaiting(tx session.Tx, space string, now Now) error {
 	return nil
 }
 
-// Overtakes reports whether an op that is written under an origin could come before an earlier one
-// of it, which waits.
-func Overtakes(r session.Reader, origin vclock.Origin) (bool, error) {
-	spaces, err := Spaces(r)
-	if err != nil {
-		return false, err
-	}
-	for _, space := range spaces {
-		waits, err := Waiting(r, space, "", func(o vclock.Origin) bool { return o == origin })
-		if waits || err != nil {
-			return waits, err
-		}
-	}
-	return false, nil
-}
-
 // Waiting reports whether an op of such an origin waits in a session, or, without an id, anywhere in a space.
 func Waiting(r session.Reader, space, id string, of func(vclock.Origin) bool) (bool, error) {
 	s, err := loadSpace(r, space)

@@ -16,6 +16,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/sync/streams"
+	"github.com/causeway-sync/causeway/protocol"
 )
 
 // StreamID tells one life of a stream from the next.
@@ -28,8 +29,6 @@ const metaPartitions = "causeway.partitions"
 
 // StreamName is the name of a partition's stream.
 func StreamName(partition int) string { return "CW_OPS_" + strconv.Itoa(partition) }
-
-func streamSubject(partition int) string { return "cw.op." + strconv.Itoa(partition) + ".>" }
 
 // DriftError says that a stream exists with settings under which frames could
 // be lost, reordered or hidden. The bus does not run with it and does not
@@ -46,7 +45,7 @@ func (e *DriftError) Error() string {
 func (b *Bus) streamConfig(partition int) jetstream.StreamConfig {
 	return jetstream.StreamConfig{
 		Name:        StreamName(partition),
-		Subjects:    []string{streamSubject(partition)},
+		Subjects:    []string{protocol.StreamSubjects(partition)},
 		Retention:   jetstream.LimitsPolicy,
 		MaxMsgs:     -1,
 		MaxBytes:    b.cfg.opStreamBytes(b.cfg.MaxStoreBytes),

@@ -92,15 +92,8 @@ func keptFiles(src *session.Source, context []byte, named map[string]bool) error
 	})
 }
 
-// replacedReach is how many of the last ops of a session [FilesReferred] reads.
+// replacedReach is how many of the last ops of a session [ValueFiles] reads.
 const replacedReach = 4096
-
-// FilesReferred returns the files that hold large values of the last ops of a session. Those of them that [FilesNamed] does
-// not give hold only values that were replaced or redacted.
-func FilesReferred(r session.Reader, space, sessionID string) (map[string]bool, error) {
-	versions, err := ValueFiles(r, space, sessionID)
-	return versions.All(), err
-}
 
 // FileVersions lists, for each message and each path of the context, the files that have held its values, the newest first.
 type FileVersions map[string][]string
@@ -116,7 +109,8 @@ func (v FileVersions) All() map[string]bool {
 	return all
 }
 
-// ValueFiles is [FilesReferred] by place.
+// ValueFiles returns the files that hold large values of the last ops of a session, by place. Those of them that
+// [FilesNamed] does not give hold only values that were replaced or redacted.
 func ValueFiles(r session.Reader, space, sessionID string) (FileVersions, error) {
 	m, err := session.ShownHead(r, space, sessionID)
 	if err != nil {

@@ -19,7 +19,7 @@ func TestSealOpen(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(rt *rapid.T) {
 		key, value := rapid.SliceOf(rapid.Byte()).Draw(rt, "key"), rapid.SliceOf(rapid.Byte()).Draw(rt, "value")
-		raw := kv.Seal(key, value)
+		raw := kv.AppendSealed(nil, key, value)
 		if got, err := kv.Open(key, raw); err != nil || !bytes.Equal(got, value) {
 			rt.Fatalf("Open(Seal(%q)) = %q, %v", value, got, err)
 		}
@@ -28,7 +28,7 @@ func TestSealOpen(t *testing.T) {
 		if got, err := kv.Open(key, raw); !errors.Is(err, session.ErrCorrupt) {
 			rt.Fatalf("Open with a flipped bit in byte %d = %q, %v", at, got, err)
 		}
-		raw = kv.Seal(key, value)
+		raw = kv.AppendSealed(nil, key, value)
 		if _, err := kv.Open(append(key, 'x'), raw); !errors.Is(err, session.ErrCorrupt) {
 			rt.Fatalf("Open under another key = %v", err)
 		}
@@ -38,16 +38,16 @@ func TestSealOpen(t *testing.T) {
 func TestRecordGolden(t *testing.T) {
 	t.Parallel()
 	want := []byte{1, 0xe8, 0x00, 0x89, 0x44, 'v', 'a', 'l', 'u', 'e'}
-	if got := kv.Seal([]byte("key"), []byte("value")); !bytes.Equal(got, want) {
+	if got := kv.AppendSealed(nil, []byte("key"), []byte("value")); !bytes.Equal(got, want) {
 		t.Errorf("Seal = % x, want % x", got, want)
 	}
 }
 
 func FuzzOpen(f *testing.F) {
-	f.Add([]byte("key"), kv.Seal([]byte("key"), []byte("value")))
+	f.Add([]byte("key"), kv.AppendSealed(nil, []byte("key"), []byte("value")))
 	f.Fuzz(func(t *testing.T, key, raw []byte) {
 		value, err := kv.Open(key, raw)
-		if err == nil && !bytes.Equal(kv.Seal(key, value), raw) {
+		if err == nil && !bytes.Equal(kv.AppendSealed(nil, key, value), raw) {
 			t.Errorf("Open(%q, %q) = %q, which is sealed otherwise", key, raw, value)
 		}
 	})

@@ -17,7 +17,7 @@ const (
 	envelopeBytes = 5
 )
 
-// Overhead is how many bytes [Seal] adds to a value.
+// Overhead is how many bytes [AppendSealed] adds to a value.
 const Overhead = envelopeBytes
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
@@ -32,19 +32,14 @@ var (
 // Hint is what an operator can do about a damaged record.
 const Hint = "the disk changed this record; check the disk, then run causeway status to see what is being fetched again"
 
-// Seal returns value in its envelope, in a new slice.
-func Seal(key, value []byte) []byte {
-	return AppendSealed(make([]byte, 0, envelopeBytes+len(value)), key, value)
-}
-
-// AppendSealed appends what [Seal] makes to b.
+// AppendSealed appends value in its envelope to b.
 func AppendSealed(b, key, value []byte) []byte {
 	b = binary.BigEndian.AppendUint32(append(b, recordVersion), sum(key, value))
 	return append(b, value...)
 }
 
 // Open returns the value in raw, which it shares and which has no room behind
-// it. Anything but what [Seal] made
+// it. Anything but what [AppendSealed] made
 // for the same key is a [*session.CorruptError].
 func Open(key, raw []byte) ([]byte, error) {
 	switch {

@@ -12,7 +12,7 @@ import (
 
 // List lists what since does not cover of a session, or of the whole space if id is
 // empty, within bounds; more says that these ended it. Those of a space have no versions:
-// see [Number].
+// because those are long with many origins.
 func List(r session.Reader, space, id string, since vclock.Vector, b session.Bounds) (
 	changes []session.Change, next vclock.Vector, more bool, err error,
 ) {
@@ -42,20 +42,6 @@ func NameChanges(r session.Reader, space string, changes []session.Change) (err 
 	return nil
 }
 
-// Number gives each change its version. With many origins that is long, so
-// [List] leaves it out: some readers make their own.
-func Number(changes []session.Change, since vclock.Vector) error {
-	for i := range changes {
-		dot, err := vclock.ParseDot(changes[i].Dot)
-		if err != nil {
-			return fmt.Errorf("change %s: %w", changes[i].Dot, err)
-		}
-		since = since.With(dot)
-		changes[i].Version = since.String()
-	}
-	return nil
-}
-
 // SpaceChanges is [SpacePage] for a caller without a [sweep.Sweep]: no op is held back for a cause that the store lacks.
 func SpaceChanges(r session.Reader, space string, since vclock.Vector, b session.Bounds,
 	shown func(*session.Op) (session.Change, error),
@@ -66,7 +52,7 @@ func SpaceChanges(r session.Reader, space string, since vclock.Vector, b session
 
 // Page is some changes of a space.
 type Page struct {
-	Changes []session.Change // without versions, see [Number]
+	Changes []session.Change // without versions
 	Next    vclock.Vector    // the cursor behind them
 	More    bool             // the next page may have more at once
 }

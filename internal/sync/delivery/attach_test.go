@@ -30,7 +30,7 @@ func attachAgain(t *testing.T, core *syncfixture.Peer, k *Reads, ask protocol.At
 	core.MustUpdate(func(tx session.Tx) error {
 		m := &syncfixture.Metered{Tx: tx}
 		got, damage, err := k.AttachAsked(m, ask, true)
-		want, _, _ := AttachAsked(tx, ask, true)
+		want, _, _ := new(Reads).AttachAsked(tx, ask, true)
 		if !reflect.DeepEqual(got, want) || damage != nil {
 			t.Errorf("the attach is answered with %+v (%v), want %+v", got.Held, damage, want.Held)
 		}

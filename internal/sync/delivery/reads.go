@@ -91,7 +91,11 @@ func (k *Reads) Moved(feeds []protocol.FeedHead) {
 // Cut says that a feed was cut.
 func (k *Reads) Cut() { k.arrivals.Forget() }
 
-// Missing is [ReadMissing]; what it gives may be shared with earlier answers.
+// Missing reads what a node lacks. The result may be shared with earlier answers.
+//
+// The read ends at a damaged record. What was read before that record is delivered, and after the repair
+// [feedheads.Changes.Touch] has the machine read on. The driver gives Read to the machine, and sends Frames for each
+// Delivery of the output; see [protocol.DeliverOf].
 func (k *Reads) Missing(r session.Reader, m protocol.ReadMissing) (Missed, error) {
 	for i, a := range k.asked {
 		if a.Space == m.Space && a.MaxOps == m.MaxOps && a.MaxBytes == m.MaxBytes && a.MaxFrames == m.MaxFrames &&
@@ -106,14 +110,6 @@ func (k *Reads) Missing(r session.Reader, m protocol.ReadMissing) (Missed, error
 		k.asked, k.got = append(k.asked, m), append(k.got, got)
 	}
 	return got, err
-}
-
-// ReadMissing reads what a node lacks. At a damaged record it ends: what was
-// read before it is delivered, and when the record is repaired [feedheads.Changes.Touch] has
-// the machine read on. The driver gives Read to the machine and sends Frames for each Delivery
-// of the output, see [protocol.DeliverOf].
-func ReadMissing(r session.Reader, m protocol.ReadMissing) (Missed, error) {
-	return readMissing(r, m, new(replica.Arrivals))
 }
 
 func readMissing(r session.Reader, m protocol.ReadMissing, arrivals *replica.Arrivals) (Missed, error) {

@@ -23,7 +23,7 @@ func TestAttachOfFenced(t *testing.T) {
 	p.MustUpdate(func(tx session.Tx) error { return origins.KeepEvidence(tx, &forked) })
 	p.MustView(func(r session.Reader) error {
 		for origin, want := range map[vclock.Origin]bool{"edge-1~a": true, "edge-1~b": false} {
-			in, damage, err := AttachAsked(r, protocol.Attach{Part: protocol.Part{N: 1}, Origin: origin}, true)
+			in, damage, err := new(Reads).AttachAsked(r, protocol.Attach{Part: protocol.Part{N: 1}, Origin: origin}, true)
 			if in.Fenced != want || damage != nil || err != nil {
 				t.Errorf("attach of %s: fenced %v, want %v (%v, %v)", origin, in.Fenced, want, damage, err)
 			}
@@ -63,7 +63,7 @@ func TestAttachAsked(t *testing.T) {
 	var damage error
 	asked := func(everything bool, spaces ...protocol.SpaceHeads) (in protocol.AttachAsked) {
 		p.MustView(func(r session.Reader) (err error) {
-			in, damage, err = AttachAsked(r, protocol.Attach{Part: protocol.Part{N: 1}, Everything: everything, Spaces: spaces}, true)
+			in, damage, err = new(Reads).AttachAsked(r, protocol.Attach{Part: protocol.Part{N: 1}, Everything: everything, Spaces: spaces}, true)
 			return err
 		})
 		return in
@@ -99,7 +99,7 @@ func TestReadMissing(t *testing.T) {
 	f := p.Feed()
 	read := func(after vclock.Seq, ops int) (got Missed) {
 		p.MustView(func(r session.Reader) (err error) {
-			got, err = ReadMissing(r, protocol.ReadMissing{Attachment: 3, Space: syncfixture.Space, MaxOps: ops, MaxBytes: 1 << 20,
+			got, err = new(Reads).Missing(r, protocol.ReadMissing{Attachment: 3, Space: syncfixture.Space, MaxOps: ops, MaxBytes: 1 << 20,
 				After: vclock.Of(vclock.Dot{Origin: f.Origin, Seq: after})})
 			return err
 		})
@@ -141,7 +141,7 @@ func TestReadMissingBoundsFrames(t *testing.T) {
 	t.Parallel()
 	p, a, b := inTurns(t)
 	p.MustView(func(r session.Reader) error {
-		got, err := ReadMissing(r, protocol.ReadMissing{Space: syncfixture.Space, MaxOps: 500, MaxBytes: 1 << 20})
+		got, err := new(Reads).Missing(r, protocol.ReadMissing{Space: syncfixture.Space, MaxOps: 500, MaxBytes: 1 << 20})
 		n := vclock.Seq(protocol.MaxDeliverFrames / 2)
 		want := vclock.Of(vclock.Dot{Origin: a.Rep.Origin(), Seq: n}, vclock.Dot{Origin: b.Rep.Origin(), Seq: n})
 		if err != nil || got.Read.Frames != protocol.MaxDeliverFrames || !got.Read.More ||

@@ -30,7 +30,7 @@ func attachTo(p *syncfixture.Peer, core *syncfixture.Peer) (in protocol.AttachAs
 	syncfixture.Encode(p.T, ask)
 	core.MustView(func(r session.Reader) error {
 		var damage, err error
-		in, damage, err = AttachAsked(r, ask, true)
+		in, damage, err = new(Reads).AttachAsked(r, ask, true)
 		return errors.Join(damage, err)
 	})
 	return in, len(ask.Spaces[0].Feeds)
@@ -115,7 +115,7 @@ func TestBaseWithOtherChains(t *testing.T) {
 	core.Must(session.CheckpointSession, base)
 	known := []session.CheckpointID{{9}, base.ID()}
 	core.MustView(func(r session.Reader) error {
-		in, _, err := AttachAsked(r, protocol.Attach{Part: protocol.Part{N: 1}, Node: "till", Spaces: []protocol.SpaceHeads{{Space: syncfixture.Space, Checkpoint: known[0], Known: known}}}, true)
+		in, _, err := new(Reads).AttachAsked(r, protocol.Attach{Part: protocol.Part{N: 1}, Node: "till", Spaces: []protocol.SpaceHeads{{Space: syncfixture.Space, Checkpoint: known[0], Known: known}}}, true)
 		if read := in.Attach.Spaces[0].Feeds; len(read) > 0 || in.Short[syncfixture.Space].Checkpoint != base.ID() {
 			t.Errorf("the node is taken to hold %v, by checkpoint %x", read, in.Short[syncfixture.Space].Checkpoint)
 		}
@@ -130,7 +130,7 @@ func TestAnswerAboutALeftSpace(t *testing.T) {
 	core.Restarts("other", protocol.MaxFeedsPerAttach+10)
 	checkpoint(core)
 	core.MustView(func(r session.Reader) error {
-		in, _, err := AttachAsked(r, protocol.Attach{Part: protocol.Part{N: 1}, Node: "till", Spaces: []protocol.SpaceHeads{{Space: syncfixture.Space, Left: true}}}, true)
+		in, _, err := new(Reads).AttachAsked(r, protocol.Attach{Part: protocol.Part{N: 1}, Node: "till", Spaces: []protocol.SpaceHeads{{Space: syncfixture.Space, Left: true}}}, true)
 		if len(in.Short) > 0 {
 			t.Errorf("%d of %d feeds are told", len(in.Short[syncfixture.Space].Feeds), len(in.Held[0].Feeds))
 		}
@@ -145,7 +145,7 @@ func TestCheckpointOfImpossibleFeeds(t *testing.T) {
 	x := session.Checkpoint{Held: vclock.Of(vclock.Dot{Origin: "no name", Seq: 1}, vclock.Dot{Origin: "till~1", Seq: protocol.MaxSeq + 1})}
 	core.Must(session.CheckpointSession, x)
 	core.MustView(func(r session.Reader) error {
-		in, _, err := AttachAsked(r, protocol.Attach{Part: protocol.Part{N: 1}, Request: 1, Node: "till", Instance: "i", Cluster: "main",
+		in, _, err := new(Reads).AttachAsked(r, protocol.Attach{Part: protocol.Part{N: 1}, Request: 1, Node: "till", Instance: "i", Cluster: "main",
 			Spaces: []protocol.SpaceHeads{{Space: syncfixture.Space, Checkpoint: x.ID()}}}, true)
 		syncfixture.Encode(t, in.Attach)
 		return err

@@ -31,7 +31,7 @@ type Carrier struct {
 // NewCarrier loads the guests of the last run. run steps the uplink, which then calls [Carrier.Turn].
 func NewCarrier(host Host, m *protocol.EdgeConfig, s syncconfig.Settings, run func()) (*Carrier, error) {
 	kept, err := storeread.Value(host.View, GuestsKept)
-	return &Carrier{host: host, run: run, guests: newGuests(host.Now(), m.Node, s.GuestIdle, m.Spaces, kept, s.Limits)}, err
+	return &Carrier{host: host, run: run, guests: NewGuests(host.Now(), m.Node, s.GuestIdle, m.Spaces, kept, s.Limits)}, err
 }
 
 // Turn is [Guests.Turn].

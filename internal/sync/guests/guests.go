@@ -69,12 +69,8 @@ type guest struct {
 }
 
 // NewGuests begins with the guests that an earlier run had. own are the spaces that
-// the machine takes in any case. Guests that nobody uses are released after idle.
-func NewGuests(at protocol.Instant, node string, idle time.Duration, own []string, kept []GuestRecord) *Guests {
-	return newGuests(at, node, idle, own, kept, nil)
-}
-
-func newGuests(at protocol.Instant, node string, idle time.Duration, own []string, kept []GuestRecord, l *limits.Set) *Guests {
+// the machine takes in any case. Guests that nobody uses are released after idle. l may be nil.
+func NewGuests(at protocol.Instant, node string, idle time.Duration, own []string, kept []GuestRecord, l *limits.Set) *Guests {
 	g := &Guests{
 		node: node, idle: idle, own: own, sent: make(map[protocol.Feed]outbox),
 		limits: l, most: min(l.Of(limits.Guests, MaxGuests), protocol.MaxSpacesPerNode-len(own)),

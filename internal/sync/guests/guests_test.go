@@ -30,7 +30,7 @@ const innWall = 1_700_000_000_000 // ms, when the clock of an inn starts
 
 func newInn(t *testing.T, kept ...guests.GuestRecord) *inn {
 	i := &inn{t: t, at: 1, carries: []string{"default"}}
-	i.g = guests.NewGuests(i.at, "edge-1", 10*time.Minute, []string{"default"}, kept)
+	i.g = guests.NewGuests(i.at, "edge-1", 10*time.Minute, []string{"default"}, kept, nil)
 	i.turn()
 	return i
 }

@@ -14,8 +14,6 @@ const ResetCursor = resetCursor
 const MaxDamaged = maxDamaged
 const MaxTries = maxTries
 
-var RestoreOpFrom = restoreOp
-
 func (r *Repairer) Sound(key []byte) bool { return r.isSound(key) }
 
 func RemadePrefixes() (prefixes []string) {

@@ -70,7 +70,7 @@ func copyOf(p *syncfixture.Peer, before uint64) *syncfixture.Peer {
 	q := syncfixture.NewPeer(p.T, "edge-9")
 	var data []byte
 	p.MustView(func(r session.Reader) error {
-		got, err := delivery.ReadMissing(r, protocol.ReadMissing{Space: syncfixture.Space, MaxOps: 99, MaxBytes: 1 << 20})
+		got, err := new(delivery.Reads).Missing(r, protocol.ReadMissing{Space: syncfixture.Space, MaxOps: 99, MaxBytes: 1 << 20})
 		if err == nil {
 			got, err = delivery.Outlined(r, "core-1", got, before)
 		}

@@ -43,12 +43,8 @@ func NeedsNoFetch(r session.Reader, ask protocol.OpAsk) (bool, error) {
 }
 
 // OpQuestion returns the question for a damaged op. The question covers the damaged ops that follow it too, up to the
-// next sound op, whose chain proves them all.
-func OpQuestion(r session.Reader, ask protocol.OpAsk) (protocol.OpAsk, error) {
-	return opQuestionWithin(r, ask, nil)
-}
-
-func opQuestionWithin(r session.Reader, ask protocol.OpAsk, l *limits.Set) (protocol.OpAsk, error) {
+// next sound op, whose chain proves them all. l may be nil.
+func OpQuestion(r session.Reader, ask protocol.OpAsk, l *limits.Set) (protocol.OpAsk, error) {
 	last, err := replica.DamagedThrough(r, ask.Feed, ask.Seq, l.Of(limits.OpsPerAsk, protocol.MaxOpsPerAsk))
 	if last > ask.Seq {
 		l.Full(limits.OpsPerAsk, int(last-ask.Seq)+1, protocol.MaxOpsPerAsk)
@@ -99,12 +95,8 @@ func CheckAnswer(ask protocol.OpAsk, answer []byte) (*protocol.Frame, error) {
 // RestoreOp stores the op of an answer, if [CheckAnswer] accepts the answer and the feed's chain proves it; see
 // [replica.Restore]. Any other answer is an [ErrBadAnswer]. node is our name. RestoreOp writes nothing but ops, and
 // the caller touches the feed after the commit ([feedheads.Changes.Touch]).
-func RestoreOp(tx session.Tx, node string, ask protocol.OpAsk, answer []byte) error {
-	return restoreOp(tx, node, ask, answer, false)
-}
-
-// restoreOp is [RestoreOp]. fromCore says that the answer is known to come from a core node of this region.
-func restoreOp(tx session.Tx, node string, ask protocol.OpAsk, answer []byte, fromCore bool) error {
+// fromCore says that the answer is known to come from a core node of this region.
+func RestoreOp(tx session.Tx, node string, ask protocol.OpAsk, answer []byte, fromCore bool) error {
 	own := ask.Origin.Node() == node
 	frame, err := CheckAnswer(ask, answer)
 	if err == nil && fromCore && !own && frame.Folded > 0 {

@@ -290,7 +290,7 @@ func (r *Repairer) fetchOp(op protocol.OpAsk) (protocol.Head, error) {
 func (r *Repairer) fetchOpFrom(source string, op protocol.OpAsk) (head protocol.Head, err error) {
 	var ask protocol.OpAsk
 	err = r.Host.View(func(v session.Reader) (err error) {
-		ask, err = opQuestionWithin(v, op, r.Limits)
+		ask, err = OpQuestion(v, op, r.Limits)
 		return err
 	})
 	if err != nil {
@@ -302,7 +302,7 @@ func (r *Repairer) fetchOpFrom(source string, op protocol.OpAsk) (head protocol.
 	}
 	fromCore := source == protocol.CoreOpAskSubject
 	err = r.Host.Update(func(tx session.Tx) (err error) {
-		if err := restoreOp(tx, r.Node, ask, answer, fromCore); err != nil {
+		if err := RestoreOp(tx, r.Node, ask, answer, fromCore); err != nil {
 			return err
 		}
 		head, err = headIfSound(tx, ask.Feed)

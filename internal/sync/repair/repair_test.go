@@ -319,7 +319,7 @@ func TestRestoreOp(t *testing.T) {
 		{"a forged op", syncfixture.Encode(t, protocol.Upload{Frame: forged}), replica.ErrFork},
 		{"the op", sound, nil},
 	} {
-		err := p.Disk.Update(func(tx session.Tx) error { return repair.RestoreOp(tx, "edge-1", ask, c.answer) })
+		err := p.Disk.Update(func(tx session.Tx) error { return repair.RestoreOp(tx, "edge-1", ask, c.answer, false) })
 		if !errors.Is(err, c.want) || (err == nil) != (c.want == nil) {
 			t.Errorf("RestoreOp from %s = %v, want %v", c.name, err, c.want)
 		}
@@ -382,7 +382,7 @@ func TestRepairOfAnOpAndItsSession(t *testing.T) {
 	}
 	ask := protocol.OpAsk{Feed: p.Feed(), Seq: 2}
 	p.MustUpdate(func(tx session.Tx) error {
-		return repair.RestoreOp(tx, "edge-1", ask, syncfixture.Encode(t, protocol.Upload{Frame: *other.Frame(p.Feed(), 2, 1)}))
+		return repair.RestoreOp(tx, "edge-1", ask, syncfixture.Encode(t, protocol.Upload{Frame: *other.Frame(p.Feed(), 2, 1)}), false)
 	})
 	if err := rebuild(); err != nil {
 		t.Errorf("RebuildSession = %v", err)
@@ -425,7 +425,7 @@ func TestRestoreFromAFoldBeyondTheHead(t *testing.T) {
 		fold := protocol.Frame{Feed: ask.Feed, From: 2, Folded: 20, Prev: c.before, Last: protocol.Chain{2}}
 		var repaired bool
 		err := p.Disk.Clone().Update(func(tx session.Tx) (err error) {
-			if err = repair.RestoreOpFrom(tx, c.node, ask, syncfixture.Encode(t, protocol.Upload{Frame: fold}), c.fromCore); err == nil {
+			if err = repair.RestoreOp(tx, c.node, ask, syncfixture.Encode(t, protocol.Upload{Frame: fold}), c.fromCore); err == nil {
 				repaired, err = repair.NeedsNoFetch(tx, ask)
 			}
 			return err

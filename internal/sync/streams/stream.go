@@ -370,10 +370,7 @@ type Fill struct {
 	ops    int
 }
 
-// Add takes a frame; false if it has to wait for the next commit.
-func (c *Fill) Add(f *protocol.Frame) bool { return c.AddAll([]*protocol.Frame{f}) }
-
-// AddAll is Add for the frames of one message.
+// AddAll takes the frames of one message. It returns false if they have to wait for the next commit.
 func (c *Fill) AddAll(frames []*protocol.Frame) bool {
 	ops := c.ops
 	for _, f := range frames {

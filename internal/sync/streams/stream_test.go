@@ -235,7 +235,7 @@ func TestFill(t *testing.T) {
 		ops  int
 		want bool
 	}{{1000, true}, {24, true}, {1, false}} {
-		if got := fill.Add(frame(c.ops)); got != c.want {
+		if got := fill.AddAll([]*protocol.Frame{frame(c.ops)}); got != c.want {
 			t.Errorf("frame %d of %d ops: Add = %v, want %v", i, c.ops, got, c.want)
 		}
 	}
@@ -243,7 +243,7 @@ func TestFill(t *testing.T) {
 		t.Errorf("%d frames, want 2", len(fill.Frames))
 	}
 	var big Fill
-	if !big.Add(frame(MaxCoreIngestOps+1)) || big.Add(frame(1)) {
+	if !big.AddAll([]*protocol.Frame{frame(MaxCoreIngestOps + 1)}) || big.AddAll([]*protocol.Frame{frame(1)}) {
 		t.Error("a frame over the bound: want it alone")
 	}
 }

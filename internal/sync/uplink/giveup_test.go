@@ -441,7 +441,7 @@ func TestGiveUpBehindADamagedOp(t *testing.T) {
 	edge.rot(session.OpKey(syncfixture.Space, ask.Origin, 3))
 	edge.rot(session.OpKey(syncfixture.Space, ask.Origin, 4))
 	edge.MustUpdate(func(tx session.Tx) error {
-		return errors.Join(replica.KeepReleased(tx, ask.Feed, 3), repair.RestoreOp(tx, "edge-1", ask, core.answer(ask)))
+		return errors.Join(replica.KeepReleased(tx, ask.Feed, 3), repair.RestoreOp(tx, "edge-1", ask, core.answer(ask), false))
 	})
 	Abandon(edge, protocol.OpAsk{Feed: ask.Feed, Seq: 4}, func(protocol.Feed) vclock.Seq { return 3 }, nil, func(origins.Reissued) {})
 	core.take(edge)
@@ -484,7 +484,7 @@ func TestRepairSwapsOpAndStandIn(t *testing.T) {
 	edge.lose(ask.Feed, 3)
 	neighbour.rot(session.OpKey(syncfixture.Space, ask.Origin, 3))
 	answer := edge.answer(ask)
-	neighbour.MustUpdate(func(tx session.Tx) error { return repair.RestoreOp(tx, "edge-2", ask, answer) })
+	neighbour.MustUpdate(func(tx session.Tx) error { return repair.RestoreOp(tx, "edge-2", ask, answer, false) })
 	agree(t, "a c", edge, neighbour)
 
 	pack := neighbour.keys("h/")[0]
@@ -492,7 +492,7 @@ func TestRepairSwapsOpAndStandIn(t *testing.T) {
 	answer = core.answer(ask)
 	neighbour.MustUpdate(func(tx session.Tx) error {
 		_, err := replica.RemakePack(tx, pack)
-		return errors.Join(err, repair.RestoreOp(tx, "edge-2", ask, answer))
+		return errors.Join(err, repair.RestoreOp(tx, "edge-2", ask, answer, false))
 	})
 	agree(t, "a b c", core, neighbour)
 }

@@ -124,7 +124,7 @@ func TestReadTellsItsBytes(t *testing.T) {
 	p.Must("s", session.OpenSession{})
 	p.Must("s", syncfixture.Say(strings.Repeat("x", 10_000)))
 	p.MustView(func(r session.Reader) error {
-		got, err := delivery.ReadMissing(r, protocol.ReadMissing{Space: syncfixture.Space, MaxOps: 9, MaxBytes: 1 << 20})
+		got, err := new(delivery.Reads).Missing(r, protocol.ReadMissing{Space: syncfixture.Space, MaxOps: 9, MaxBytes: 1 << 20})
 		if got.Read.Bytes < 10_000 || got.Read.Bytes > 11_000 {
 			t.Errorf("a read of a message of 10,000 bytes tells of %d", got.Read.Bytes)
 		}
