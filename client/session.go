@@ -87,8 +87,8 @@ type Opening struct {
 }
 
 // Open opens the session, or reads it if there is one. An existing session gets the labels that it has never had: it
-// keeps its values, and a removed label stays removed. If the node refuses to add labels, or is older than 0.7.0, Open logs
-// a warning and succeeds.
+// keeps its values, and a removed label stays removed. If the node refuses to add labels, Open logs a warning and
+// succeeds.
 func (s *Session) Open(ctx context.Context, o Opening) (session.Document, error) {
 	if len(o.Labels) > 0 {
 		s.labels.Store(new(maps.Clone(o.Labels)))

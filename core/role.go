@@ -53,6 +53,4 @@ func (c role) EdgesSettled(space string, op vclock.Dot) bool { return c.reports.
 
 func (c role) PeerHeard() bool { return c.reports.PeerHeard() }
 
-func (c role) BacklogSince(node string) (uint64, bool) { return c.reports.BacklogSince(node) }
-
 func (c role) MaySend(node string, wait sweep.FreeingWait) bool { return c.reports.MaySend(node, wait) }

@@ -45,12 +45,14 @@ func (l *coreLink) admitCore(ctx context.Context, core string, ask link.Asker) e
 	if errors.Is(err, membership.ErrOtherCluster) {
 		l.setRefusal(protocol.AttachFailed{Code: protocol.CodeWrongCluster, Detail: err.Error()})
 		l.absences.hindered(core + " refused the edge: " + protocol.CodeWrongCluster.String())
+	} else if errors.Is(err, membership.ErrHelloUnanswered) {
+		l.setRefusal(protocol.AttachFailed{Code: protocol.CodeNotReady, Detail: err.Error()})
 	}
 	return err
 }
 
-// A question to a neighbour has the edge's [clusterid.Hello] in a header, and the answer has the neighbour's ids. Edges of
-// 0.7.0 send neither. An edge of another cluster gets the status 409.
+// A question to a neighbour has the edge's [clusterid.Hello] in a header, and the answer has the neighbour's ids.
+// An edge of another cluster gets the status 409. An edge older than 0.8.0 sends neither header, and is refused.
 const (
 	helloHeader = "Causeway-Hello"
 	idsHeader   = "Causeway-Cluster"
@@ -76,6 +78,8 @@ func (n *near) sendWithHello(req *http.Request) (*http.Response, error) {
 	if res.StatusCode == http.StatusConflict {
 		n.refusedAt.Store(req.URL.Host, nil)
 		err = membership.ErrOtherCluster
+	} else if res.StatusCode/100 == 2 && res.Header.Values(idsHeader) == nil {
+		err = errors.New("it is older than 0.8.0; upgrade it")
 	} else {
 		err = n.ids.JoinNeighbour(req.Context(), hello, strings.Fields(res.Header.Get(idsHeader)))
 	}

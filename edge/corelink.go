@@ -120,6 +120,7 @@ func (l *coreLink) openSync() (err error) {
 	machine.Origin = l.node.Origin()
 	machine.Spaces, machine.Everything = l.carried()
 	machine.Packs = true
+	machine.NeedsBatches = true
 	machine.Unchecked = l.identity == nil
 
 	l.signals = link.NewSignalWire(l.conn)

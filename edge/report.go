@@ -128,7 +128,7 @@ func (l *coreLink) offlineSpaces(st *service.Status) string {
 // reportOf sums a status up.
 func reportOf(st *service.Status, site string) protocol.NodeReport {
 	r := protocol.NodeReport{Node: st.Node, Version: short(st.Version), Site: short(site), BytesFree: st.Store.BytesFree,
-		Files: uint64(st.Files.Waiting), Removes: true, StatesOps: true}
+		Files: uint64(st.Files.Waiting), StatesOps: true}
 	for i := range st.Spaces {
 		s := &st.Spaces[i]
 		r.Backlog += s.Backlog

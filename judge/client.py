@@ -86,7 +86,6 @@ class Client:
         """Sends a request once, and records it."""
         headers = request.headers | ({"Causeway-Version": version} if version else {})
         event = Event(request.kind, self.name, node.name, request.session, request.value)
-        old = node.old
         answer = self.caller.ask(node, request.method, request.url(), request.body, headers)
         event.end = now()
         event.status = answer.status
@@ -95,7 +94,7 @@ class Client:
         event.level = answer.json.get("durability", "")
         event.behind = "causeway-behind" in answer.headers
         event.replayed = "causeway-replayed" in answer.headers
-        event.info = request.info | {"versioned": bool(version), "old": old}
+        event.info = request.info | {"versioned": bool(version)}
         if headers.get("Causeway-Durability") == "remote":
             event.info["short_of_remote"] = answer.json.get("fallback", "")
         if answer.status >= 400:

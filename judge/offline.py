@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 
 from judge import load, workloads, writes
-from judge.api import Answer, Caller, Json, path
+from judge.api import Answer, Caller, path
 from judge.client import Client
 from judge.cluster import SPACES, Node
 from judge.content import PLACEHOLDER
@@ -12,14 +12,6 @@ from judge.history import Event
 from judge.system import until
 
 ENOUGH = 3  # failed reads at one edge; each may take as long as the edge waits for the core
-
-
-def in_sync(status: Json) -> bool:
-    """A release without `in_sync` says so by an attached link, and by having nothing that waits."""
-    if "in_sync" in status:
-        return bool(status["in_sync"])
-    attached = status.get("link", {}).get("state") == "attached"
-    return attached and not any(space["backlog"] or space["waiting"] for space in status["spaces"])
 
 
 def write_news(client: Client) -> tuple[str, str]:
@@ -62,7 +54,7 @@ class Offline:
     def reports(self, news: str) -> bool:
         """After a file was lost with a directory, no edge is in sync. Its status then names the sessions concerned."""
         status = self.caller.get(self.edge, "/v1/status").json
-        if in_sync(status):
+        if status["in_sync"]:
             return True
         if "incomplete" not in status or not any(event.kind == "loss" for event in self.world.history):
             return False

@@ -31,8 +31,7 @@ type ClaimAsk struct {
 	Lock LockAsk // with [AskLock]
 }
 
-// AskKind is what a [ClaimAsk] asks for. Numbers are on the wire and never change meaning. A core node of 0.7.0 takes
-// each kind for [AskCall].
+// AskKind is what a [ClaimAsk] asks for. Numbers are on the wire and never change meaning.
 type AskKind uint8
 
 // The kinds. The core passes a question on to the edge that it waits for, on [DeliverSubject].
@@ -84,7 +83,8 @@ type ClaimTold struct {
 	Waits   string // the edge without which the core cannot decide; it may help to ask again soon
 	Space   SpaceVerdict
 
-	Lock bool // the question was judged as one about a lock, which a core node of 0.7.0 cannot do
+	// Shim for 0.8.0: Lock is true in each answer about a lock. Without it, an edge of that release ignores the answer.
+	Lock bool
 }
 
 // ClaimSubject is where a node asks the core nodes for a claim.

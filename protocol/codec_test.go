@@ -7,6 +7,7 @@ import (
 	"errors"
 	"hash/crc32"
 	"math"
+	"os"
 	"reflect"
 	"strings"
 	"testing"
@@ -47,10 +48,10 @@ func samples() []Message {
 		Upload{Frame: hollow, Compression: Zstd},
 		Receipts{[]Receipt{{feedA, Head{7, c}, "core-1", "i1"}, {Feed{"s2", "edge-1~a"}, Head{}, "core-1", "i1"}}},
 		Attach{9, "edge-1", "p1", "main", "edge-1~a", true, []SpaceHeads{{Space: "s1", Feeds: []OriginHead{head}, Left: false}, {Space: "s2", Feeds: nil, Left: false},
-			{Space: "s3", Feeds: []OriginHead{head}, Left: true}}, 30 * time.Second, 0, true, 0, "", Part{}, 0, 0},
+			{Space: "s3", Feeds: []OriginHead{head}, Left: true}}, 30 * time.Second, 0, 0, "", Part{}, 0, 0},
 		Attached{9, math.MaxUint64, "core-1", "i1", 3, 2, 4, []SpaceState{
 			{Space: "s1", Feeds: []FeedState{{head, Head{5, Chain{9}}, true},
-				{OriginHead{"edge-2~b", Head{1, c}}, Head{1, c}, false}}}, {Space: "s2", Feeds: nil}}, 30 * time.Second, false, 0, false, 0, Part{}, false, 0, false},
+				{OriginHead{"edge-2~b", Head{1, c}}, Head{1, c}, false}}}, {Space: "s2", Feeds: nil}}, 30 * time.Second, false, 0, 0, Part{}, false, 0, false},
 		Refused{9, CodeOverloaded, "come back", 1500 * time.Millisecond},
 		Deliver{3, 1, []Frame{sampleFrame("x"), hollow}, Plain},
 		Credit{3, 4},
@@ -75,7 +76,7 @@ func samples() []Message {
 			Text: "schöne ", Ended: true},
 		SignalAsk{"s1", "s-1"},
 		NodeReport{"edge-1", "v1.2.3", "shop 42", 7, 1_767_366_245_678, 12, math.MaxUint64, []Mode{{"disk_low", 1_767_366_245_000, ""}}, "core-1",
-			[]RolloutUse{{"default", "rollout:prompt", "v2", true, "v1", "too slow"}}, 0, nil, false, "", false, nil, 0, nil, nil, false, false, false, false, false, nil, "", 0},
+			[]RolloutUse{{"default", "rollout:prompt", "v2", true, "v1", "too slow"}}, 0, nil, "", false, nil, 0, nil, nil, false, false, false, false, false, nil, "", 0},
 		FilePart{File{"default", "s", fileID}, 7, 2, []byte("hello"), nil},
 		FileHeld{File{"default", "s", fileID}, 7, 2, true, false},
 		FileAsk{File{"default", "s", fileID}, 5, MaxFilePart, 0, 0, vclock.Dot{}},
@@ -111,8 +112,6 @@ func moreSamples() []Message {
 		Chains{Feed: feedA, Store: "core-1", Incarnation: "i1"},
 		ClaimAsk{Node: "edge-1", Space: "s1", Session: "session-1", Key: "m:0", By: "agent", At: 1, Strict: true},
 		ClaimAsk{Node: "edge-1", Space: "s1", Session: "session-1", Key: "m:0", By: "agent", At: 1, After: "edge-1~a.7"},
-		Attached{Request: 1, Attachment: 2, Store: "core-1", Incarnation: "i1", Stores: 1, StoresRequired: 1, Partitions: 4, InPlace: true},
-		Heartbeat{Attachment: 3, N: 1, InPlace: true}, NodeReport{Node: "edge-1", Removes: true},
 		NodeReport{Node: "edge-1", Degraded: []Mode{{"disk_low", 5, "7 bytes are free"}}, Absence: []byte("{}"), Examine: 9, Findings: []byte{1}},
 		NodeReport{Node: "edge-1", Models: []ModelUse{{"assistant", 1, "small", "fallback", 180, 40}}},
 		Attach{Request: 1, Node: "edge-1", Instance: "p1", Cluster: "main", Attachment: 2, Part: Part{2, Feed{Space: "s1"}, Feed{"s2", "edge-2~b"}}},
@@ -188,6 +187,25 @@ func TestGolden(t *testing.T) {
 		lines.WriteString(kindOf(m) + " " + hex.EncodeToString(b) + "\n")
 	}
 	golden.File(t, "testdata/golden.hex", lines.String())
+}
+
+// Today's code decodes the samples of the last release. Some have fields that are now reserved.
+func TestGoldenOfLastRelease(t *testing.T) {
+	t.Parallel()
+	lines, err := os.ReadFile("testdata/golden-0.8.0.hex")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for line := range strings.Lines(string(lines)) {
+		kind, text, _ := strings.Cut(strings.TrimSpace(line), " ")
+		b, err := hex.DecodeString(text)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if m, err := DecodeMessage(b); err != nil || kindOf(m) != kind {
+			t.Errorf("%s is decoded as %+v, %v", line, m, err)
+		}
+	}
 }
 
 // TestSpecification compiles wire.proto, reads each sample's bytes with a
@@ -442,8 +460,8 @@ func TestMessagesRefused(t *testing.T) {
 		Credit{}, Detach{}, Want{feedA, 0}, Want{Feed{"s1", ""}, 1}, Want{feedA, MaxSeq + 1}, HeadsAsk{"n", nil},
 		HeadsAsk{long, []Feed{feedA}}, ChainsAsk{"n", feedA, make([]vclock.Seq, MaxSeqsPerAsk+1)}, Refused{Request: 1},
 		Deliver{1, 1, nil, Plain}, Attach{Request: 1, Node: "n", Instance: "i", Cluster: "bad name"},
-		Attach{1, "n", "i", "c", "", false, []SpaceHeads{{Space: "b"}, {Space: "a"}}, 0, 0, false, 0, "", Part{}, 0, 0},
-		Attached{1, 1, "s", "i", 1, 2, 4, nil, 0, false, 0, false, 0, Part{}, false, 0, false}, Receipts{make([]Receipt, MaxReceipts+1)},
+		Attach{1, "n", "i", "c", "", false, []SpaceHeads{{Space: "b"}, {Space: "a"}}, 0, 0, 0, "", Part{}, 0, 0},
+		Attached{1, 1, "s", "i", 1, 2, 4, nil, 0, false, 0, 0, Part{}, false, 0, false}, Receipts{make([]Receipt, MaxReceipts+1)},
 		Chains{Feed: feedA, Heads: []Head{{0, Chain{1}}}}, Chains{Feed: feedA, Folds: []Stretch{{Head{3, Chain{1}}, Head{3, Chain{1}}}}}, Upload{},
 	} {
 		if b, err := AppendMessage(nil, m); err == nil || b != nil {

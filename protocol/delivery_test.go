@@ -22,7 +22,7 @@ func TestForeignUpload(t *testing.T) {
 		t.Fatalf("before the core said what it lacks: %+v", out)
 	}
 	req := sent[Attach](t, out.Send).Request
-	out = stepE(t, e, 3, Received{Message: Attached{req, 9, "core-1", "i", 1, 1, 4, []SpaceState{{Space: "s1", Feeds: nil}}, 0, false, 0, false, 0, Part{N: 1}, false, 0, false}})
+	out = stepE(t, e, 3, Received{Message: Attached{req, 9, "core-1", "i", 1, 1, 4, []SpaceState{{Space: "s1", Feeds: nil}}, 0, false, 0, 0, Part{N: 1}, false, 0, false}})
 	if len(out.Ask)+len(out.Publish) != 0 {
 		t.Fatalf("without a pause: %+v", out)
 	}

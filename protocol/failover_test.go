@@ -99,9 +99,9 @@ func TestCoreTellsOfStreams(t *testing.T) {
 		in   CoreInput
 		want []Send
 	}{
-		{Elected{Partition: 0, Partitions: 4}, []Send{{ToNode, "edge-1", Heartbeat{Attachment: id, Elected: 1, InPlace: true}}}},
+		{Elected{Partition: 0, Partitions: 4}, []Send{{ToNode, "edge-1", Heartbeat{Attachment: id, Elected: 1}}}},
 		{CutOff{Is: false}, nil},
-		{CutOff{Is: true}, []Send{{ToNode, "edge-1", Heartbeat{Attachment: id, CutOff: true, InPlace: true}}}},
+		{CutOff{Is: true}, []Send{{ToNode, "edge-1", Heartbeat{Attachment: id, CutOff: true}}}},
 		{CutOff{Is: true}, nil},
 	} {
 		if got := stepC(t, c, 1, step.in).Send; !slices.Equal(got, step.want) {

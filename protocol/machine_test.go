@@ -376,7 +376,7 @@ func FuzzMachines(f *testing.F) {
 			a.Request = req
 			m = a
 		}
-		stepE(t, e, 3, Received{Message: Attached{req, 3, "core-1", "i", 1, 1, 4, nil, 0, false, 0, false, 0, Part{N: 1}, false, 0, false}})
+		stepE(t, e, 3, Received{Message: Attached{req, 3, "core-1", "i", 1, 1, 4, nil, 0, false, 0, 0, Part{N: 1}, false, 0, false}})
 		stepC(t, c, 1, Advanced{Feeds: []FeedHead{{feedA, Head{5, Chain{5}}}}})
 		stepC(t, c, 2, AttachAsked{Attach: attachOf("edge-1", true), Ready: true})
 		for i := range Instant(3) {

@@ -22,7 +22,7 @@ func TestBrought(t *testing.T) {
 	two, _ := f.ChainAt(2)
 	out := stepE(t, e, 1, LinkUp{Core: "core-1"})
 	req := sent[Attach](t, out.Send).Request
-	stepE(t, e, 2, Received{Message: Attached{req, 9, "core-1", "i", 1, 1, 4, nil, 0, false, 0, false, 0, Part{N: 1}, false, 0, false}})
+	stepE(t, e, 2, Received{Message: Attached{req, 9, "core-1", "i", 1, 1, 4, nil, 0, false, 0, 0, Part{N: 1}, false, 0, false}})
 	stepE(t, e, 3, Persisted{Feed: foreign, Head: Head{2, two}})
 	out = stepE(t, e, 4, Brought{Feed: foreign, From: 1})
 	if len(out.Ask)+len(out.Publish) != 0 {
@@ -83,7 +83,7 @@ func TestIngestedLate(t *testing.T) {
 	e := testEdge(t)
 	f := NewFrame(Feed{"s1", "edge-2~a"}, Head{}, [][]byte{[]byte("a")})
 	out := stepE(t, e, 1, LinkUp{Core: "core-1"})
-	stepE(t, e, 2, Received{Message: Attached{sent[Attach](t, out.Send).Request, 9, "core-1", "i", 1, 1, 4, nil, 0, false, 0, false, 0, Part{N: 1}, false, 0, false}})
+	stepE(t, e, 2, Received{Message: Attached{sent[Attach](t, out.Send).Request, 9, "core-1", "i", 1, 1, 4, nil, 0, false, 0, 0, Part{N: 1}, false, 0, false}})
 	stepE(t, e, 3, Persisted{Feed: f.Feed, Head: f.Head()})
 	stepE(t, e, 4, Ingested{Attachment: 8, N: 1, Of: &Ingest{Frames: []Frame{f}}})
 	out = stepE(t, e, Instant(2500*time.Millisecond), Wake{})

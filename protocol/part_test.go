@@ -307,6 +307,58 @@ func TestOldNodeIsRefused(t *testing.T) {
 	}
 }
 
+// An edge of 0.7.0 never sends Room. A later edge leaves Room out once it knows that its line is fast, and a core node always does.
+func TestAttachWithoutRoom(t *testing.T) {
+	t.Parallel()
+	c := testCore(t)
+	c.cfg.IsCoreNode = func(node string) bool { return node == "core-2" }
+	for i, step := range []struct {
+		node    string
+		room    int
+		refused bool
+	}{
+		{"edge-1", 0, true}, {"edge-1", 0, true}, {"core-2", 0, false},
+		{"edge-1", firstPartBytes, false}, {"edge-1", 0, false}, {"edge-2", 0, true},
+	} {
+		ask := attachOf(step.node, true)
+		ask.Request, ask.Room = uint64(i+1), step.room
+		answers := stepC(t, c, 1, AttachAsked{Attach: ask, Ready: true}).Send
+		if !step.refused {
+			sent[Attached](t, answers)
+		} else if refused := sent[Refused](t, answers); refused.Code != CodeVersion {
+			t.Errorf("step %d: the core says %+v", i, refused)
+		}
+	}
+}
+
+// The rule for edges that are too old needs Room in the first attach of each connection, however fast the last one was.
+func TestFirstAttachOfAConnectionHasRoom(t *testing.T) {
+	t.Parallel()
+	p := newPair(t, newMemStore(), newMemStore())
+	p.stepEdge(LinkUp{Core: "core-1"})
+	p.edge.sizer.bytes = MaxMessageBytes
+	stepE(t, p.edge, 2, LinkDown{})
+	if ask := sent[Attach](t, stepE(t, p.edge, 3, LinkUp{Core: "core-2"}).Send); ask.Room == 0 {
+		t.Errorf("the attach is %+v", ask)
+	}
+}
+
+// A core node of 0.7.0 answers with a part, but offers no batches.
+func TestCoreWithoutBatchesIsRefused(t *testing.T) {
+	t.Parallel()
+	for _, batches := range []bool{false, true} {
+		p := newPair(t, newMemStore(), newMemStore())
+		p.edge.cfg.NeedsBatches = true
+		p.stepEdge(LinkUp{Core: "core-1"})
+		p.stepEdge(Received{Message: Attached{Request: p.edge.down.request, Attachment: 7, Store: "core-1", Incarnation: "i",
+			Stores: 1, StoresRequired: 1, Partitions: 4, Part: Part{N: 1}, Batches: batches}})
+		facts := fmt.Sprint(p.facts)
+		if (p.edge.down.state == joined) != batches || strings.Contains(facts, coreTooOld) == batches {
+			t.Errorf("batches %t: the edge is in state %v after %s", batches, p.edge.down.state, facts)
+		}
+	}
+}
+
 // An edge takes nothing from a core node that answers without a part, and says why.
 func TestOldCoreIsRefused(t *testing.T) {
 	t.Parallel()

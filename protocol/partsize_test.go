@@ -55,7 +55,6 @@ type office struct {
 	ours, theirs       *memStore
 	up, down           lane
 	edgeWake, coreWake Instant
-	oldCore            bool // it ignores Attach.Room, as 0.7.0 does
 	questions, lists   int
 	asked              []Feed // for which the edge has begun an upload
 }
@@ -135,9 +134,6 @@ func (o *office) reachCore(m Message) {
 		o.stepCore(Received{From: "edge-1", Message: m}, nil)
 		return
 	}
-	if o.oldCore {
-		ask.Room = 0
-	}
 	o.stepCore(AttachAsked{Attach: ask, Held: o.theirs.states(ask), Ready: true}, nil)
 }
 
@@ -196,12 +192,11 @@ func TestListsFitThinLines(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		spaces, origins int
-		isNew, oldCore  bool
+		isNew           bool
 	}{
 		"many spaces":           {spaces: 300, origins: 4},
 		"one wide space":        {spaces: 1, origins: 1200},
 		"a new edge":            {spaces: 150, origins: 4, isNew: true},
-		"a core node of 0.7.0":  {spaces: 300, origins: 4, oldCore: true},
 		"a list with two parts": {spaces: 2, origins: 80},
 	} {
 		for _, kbit := range []int{16, 64} {
@@ -212,7 +207,6 @@ func TestListsFitThinLines(t *testing.T) {
 					ours = newMemStore()
 				}
 				o := newOffice(t, ours, theirs, lane{rate: kbit * 125, delay: 50 * time.Millisecond})
-				o.oldCore = c.oldCore
 				o.attach()
 				whole := c.spaces * c.origins * 60
 				if most := whole*11/10 + firstPartBytes; o.up.listBytes > most || o.down.listBytes > most {

@@ -20,7 +20,7 @@ func TestOpsGivenBackAreNoFork(t *testing.T) {
 			stepE(t, e, 3, Persisted{Feed: feed, Head: all.Head()})
 		}
 		held := []SpaceState{{Space: "s1", Feeds: []FeedState{{OriginHead: OriginHead{feed.Origin, all.Head()}, Folded: true}}}}
-		out := stepE(t, e, 4, Received{Message: Attached{req, 9, "core-1", "i", 1, 1, 4, held, 0, false, 0, false, 0, Part{N: 1}, false, 0, false}})
+		out := stepE(t, e, 4, Received{Message: Attached{req, 9, "core-1", "i", 1, 1, 4, held, 0, false, 0, 0, Part{N: 1}, false, 0, false}})
 		if forked := slices.Contains(out.Facts, Fact(Forked{Feed: feed, Own: true, At: 1})); forked == givenBack {
 			t.Errorf("given back %v: facts %+v", givenBack, out.Facts)
 		}
@@ -44,7 +44,7 @@ func TestReleasedSpacesAreConfirmed(t *testing.T) {
 		more := Head{Seq: 5, Chain: Chain{2}}
 		held = append(held, SpaceState{Space: s.Space, Feeds: []FeedState{{OriginHead: OriginHead{"edge-2~a", more}}, {OriginHead: OriginHead{"edge-3~a", more}}}})
 	}
-	out := stepE(t, e, 3, Received{Message: Attached{ask.Request, 9, "core-1", "i", 1, 1, 4, held, 0, false, 0, false, 0, Part{N: 1}, false, 0, false}})
+	out := stepE(t, e, 3, Received{Message: Attached{ask.Request, 9, "core-1", "i", 1, 1, 4, held, 0, false, 0, 0, Part{N: 1}, false, 0, false}})
 	if !slices.Contains(out.Acked, FeedSeq{read, 2}) || !slices.Contains(out.Acked, FeedSeq{written, 2}) {
 		t.Errorf("known to be at the core: %v, want both spaces up to op 2", out.Acked)
 	}

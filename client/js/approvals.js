@@ -34,7 +34,7 @@ export const allowedArguments = (approval) => (approval.decision?.verdict === "c
 export const sameCall = (a) => (b) => a.call === b.call && a.message === b.message;
 
 /**
- * Gives nothing if the session is gone, or if the node has no routes for approvals, as one of release 0.7.0.
+ * Gives nothing if the session is gone.
  * @param {Session} session
  * @returns {Promise<Approval[] | undefined>}
  */
@@ -42,7 +42,7 @@ export async function approvalsOf(session, open = false, options = {}) {
   try {
     return await session.approvals({ ...options, open });
   } catch (error) {
-    if ([...GONE, "not_found", "method_not_allowed"].includes(codeOf(error))) return undefined;
+    if (GONE.includes(codeOf(error))) return undefined;
     throw error;
   }
 }

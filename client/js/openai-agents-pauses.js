@@ -76,7 +76,7 @@ export async function pause(history, result) {
   const items = await history.items(), calls = items.filter(({ item }) => isCall(item)), open = await approvalsOf(session, true);
   if (interruptions.length && !calls.length) throw new sdk.UserError("the session lacks the call that needs an approval: give this session to the run");
   if (!open) {
-    if (interruptions.length) console.warn(`causeway: the node keeps no approvals, so the run of session ${session.id} is not stored`);
+    if (interruptions.length) console.warn(`causeway: session ${session.id} is gone, so its run is not stored`);
     return [];
   }
   for (const approval of open.filter((one) => hasResult(items, one))) {

@@ -18,9 +18,6 @@ const LEAST_READ = 20; // messages
 const PART = /(^|_)(text|image|file|audio)(_url)?$/; // types of the parts of a content
 const UNPAIRED = ["tool_call_unknown", "tool_call_answered"];
 
-// Refusals of a compaction after which the history is cleared and appended. Only nodes of 0.7.0 say upgrade_pending.
-const NO_COMPACTION = ["upgrade_pending", "batch_too_large"];
-
 const replaceCompacted = Symbol("replaceCompacted"); // names a method that only atomicCompaction calls
 
 export class CausewaySession {
@@ -216,7 +213,7 @@ export class CausewaySession {
       this.#knownBefore = this.#knownAtWrite = undefined;
       return true;
     } catch (error) {
-      if ([...NO_COMPACTION, ...GONE].includes(codeOf(error))) return false;
+      if (["batch_too_large", ...GONE].includes(codeOf(error))) return false; // the history is then cleared and appended
       throw error;
     }
   }

@@ -86,8 +86,8 @@ func (c *fedChain) publish(subject string, data []byte, err error) {
 // report has a shop report. Each tenth has an older release, and each fourth a smaller model.
 func (c *fedChain) report(n int) {
 	r := protocol.NodeReport{Node: shopName(n), Site: fmt.Sprint("High Street ", n), Version: "0.7.0", Core: "core-2", Absence: []byte("{}"),
-		Removes: true, BytesFree: 20e9,
-		Models: []protocol.ModelUse{{Model: "assistant", Serves: "large", State: service.ModelAnswering}}}
+		BytesFree: 20e9,
+		Models:    []protocol.ModelUse{{Model: "assistant", Serves: "large", State: service.ModelAnswering}}}
 	if n%10 == 0 {
 		r.Version = "0.6.0"
 	}

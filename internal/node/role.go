@@ -67,8 +67,6 @@ type CoreRole interface {
 	EdgesSettled(space string, op vclock.Dot) bool
 	// PeerHeard reports whether another core node of the region has said if the cluster is upgraded, or there is none.
 	PeerHeard() bool
-	// BacklogSince is [sweep.Backlogs.Since].
-	BacklogSince(node string) (since uint64, states bool)
 	// MaySend is [sweep.Backlogs.MaySend].
 	MaySend(node string, wait sweep.FreeingWait) bool
 

@@ -41,7 +41,6 @@ type Edge struct {
 	Here    bool   // it is attached, or was some minutes ago
 	Gone    bool   // it has been away for [LongAbsence], and counts for nothing
 	Unheard bool   // the core has lost its report, so it is only presumed to use the rollout
-	Old     bool   // it runs release 0.7.0, which does not read [Version.Also]
 	Version string // that it uses
 	Good    bool   // the application said so of that version
 	Refused string // version that the application refused last

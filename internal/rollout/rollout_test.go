@@ -66,13 +66,13 @@ type fleet struct {
 
 // site is an edge with an application.
 type site struct {
-	name      string
-	place     uint64
-	cut       bool
-	gone, old bool // see [Edge]
-	own       Own
-	likes     func(version string) bool
-	sees      []Version
+	name  string
+	place uint64
+	cut   bool
+	gone  bool // see [Edge]
+	own   Own
+	likes func(version string) bool
+	sees  []Version
 }
 
 func newFleet(t *testing.T, edges int) *fleet {
@@ -126,7 +126,7 @@ func (f *fleet) pass(d time.Duration) {
 		if v != nil && (!e.own.Good || !e.likes(v.ID)) {
 			e.own.Judge(v.ID, e.likes(v.ID), "worse")
 		}
-		report := Edge{Node: e.name, Here: !e.cut, Gone: e.gone, Old: e.old, Version: e.own.Version, Good: e.own.Good, Why: e.own.Why}
+		report := Edge{Node: e.name, Here: !e.cut, Gone: e.gone, Version: e.own.Version, Good: e.own.Good, Why: e.own.Why}
 		if n := len(e.own.Refused); n > 0 && !e.cut {
 			report.Refused = e.own.Refused[n-1]
 		}

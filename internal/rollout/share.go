@@ -38,7 +38,7 @@ func (v *Version) splitByShare(rollout string, edges []Edge) (inside, outside []
 // substitutes returns the places of those candidates that can stand in for an absent edge.
 func substitutes(outside []candidate) (places []uint64) {
 	for _, c := range outside {
-		if c.Here && !c.Old {
+		if c.Here {
 			places = append(places, c.place)
 		}
 	}
@@ -60,7 +60,7 @@ func (v *Version) beginStep(step int, rollout string, edges []Edge, now time.Tim
 	added := max(percentOf(fleet, share)-len(inside), 0)
 	below, also := v.Below, []uint64(nil)
 	for _, c := range outside[:added] {
-		if c.place < ceiling || c.Old {
+		if c.place < ceiling {
 			below = c.place + 1
 		} else {
 			also = append(also, c.place)

@@ -144,21 +144,6 @@ func TestShareOfEdgesThatTheCoreDoesNotKnow(t *testing.T) {
 	}
 }
 
-// An edge of 0.7.0 reads only the threshold.
-func TestOldEdgesAreChosenByTheThreshold(t *testing.T) {
-	t.Parallel()
-	f := chain(t, 10)
-	f.edges = f.edges[7:]
-	for _, e := range f.edges {
-		e.old = true
-	}
-	f.start("new", plan(10, 100))
-	f.pass(time.Second)
-	if v := f.newest(); v.Below != f.edges[0].place+1 || len(v.Also) > 0 {
-		t.Errorf("%+v, want the threshold just above %d", v, f.edges[0].place)
-	}
-}
-
 func BenchmarkNext(b *testing.B) {
 	var edges []Edge
 	for i := range 5000 {

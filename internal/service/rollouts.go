@@ -88,9 +88,9 @@ type RolloutEdge struct {
 
 // RolloutReport is what a core node knows of an edge's rollouts. [rollout.Edge] explains the flags.
 type RolloutReport struct {
-	Node            string
-	Here, Gone, Old bool
-	Uses            []RolloutUse
+	Node       string
+	Here, Gone bool
+	Uses       []RolloutUse
 	// MayUse is nil if Uses is current. Otherwise it reports whether the edge can use the rollouts of a space.
 	MayUse func(space string) bool
 }

@@ -99,7 +99,7 @@ class Steps:
         read = must(node, "GET", path(session) + "/messages?missing=mark")["messages"]
         body = {"replaces": [m["id"] for m in read[:count]], "messages": [{"role": "user", "content": "summary"}]}
         status, _ = node.http("POST", path(session) + "/compact", body)
-        refused = 400 <= status < 500  # the messages were cleared, or the release has no compaction
+        refused = 400 <= status < 500  # the messages were cleared
         if not refused:
             self.record.cleared.add(session)
         self.did("compaction refused" if refused else "compaction", site, f"{session} {status}")

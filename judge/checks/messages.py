@@ -31,10 +31,7 @@ def check_order(facts: Facts, verdict: Verdict, final: Event) -> None:
     where = f"{final.session} at {final.node}"
     place = {message["word"]: number for number, message in enumerate(final.info["messages"])}
     for value, first in facts.writes("append", final.session).items():
-        # A node of 0.7.0 does not store what the client had seen, so only a single try that was not behind counts.
-        old = any(event.info.get("old") for event in facts.tries(value))
-        unstored = old and (first.behind or facts.sites(value) > 1)
-        seen = first.info.get("after", []) if first.ok and not unstored else []
+        seen = first.info.get("after", []) if first.ok else []
         for before, word in [*((cause, value) for cause in seen), *pairwise(first.info["words"])]:
             if word not in place:
                 continue

@@ -129,7 +129,6 @@ def start(c: Cluster, setups: list[Setup]) -> None:
     for setup in setups:
         setup.add_edges()
     c.heal()
-    c.await_clearing()
 
 
 def play_cut(c: Cluster, setups: list[Setup], scripts: list[Script], round: int, rng: random.Random) -> None:

@@ -79,11 +79,6 @@ class Cluster:
     def members(self) -> list[Node]:
         return [*self.sites.values(), *self.others]
 
-    def await_clearing(self) -> None:
-        """Nodes of 0.7.0 clear in place only after their core has allowed it. Later nodes always do."""
-        if not until(lambda: all(n.status().get("clearing", {}).get("in_place", True) for n in self.all)):
-            raise NoVerdictError("the nodes do not take up clearing in place")
-
     def run(self, *args: str) -> str:
         return run(self.binary, *args)
 

@@ -62,7 +62,7 @@ def arguments() -> argparse.Namespace:
 
 def release_of(argument: str) -> tuple[str, str]:
     if not (parts := re.fullmatch(r"(\d+\.\d+\.\d+)=(.+)", argument)):
-        raise argparse.ArgumentTypeError(f"got {argument}, want a version and its binary, as in 0.7.0=bin/old")
+        raise argparse.ArgumentTypeError(f"got {argument}, want a version and its binary, as in 0.8.0=bin/old")
     return parts[1], parts[2]
 
 

@@ -44,16 +44,10 @@ def judge_step(s: Script, t: Step, after: Json) -> None:
         s.fail("a retry has an effect" if t.first else f"{t.op} changes {changed[0]}", changed[1])
         s.unsure |= set(s.slots)
     s.slots |= t.wrote
-    note_copies(s, t)
+    t.copied = copied_by(t)
     s.done.append(t)
     if s.box == "chat":
         judge_expiry(t, t.before["session"], after["session"])
-
-
-def note_copies(s: Script, t: Step) -> None:
-    t.copied = copied_by(t)
-    if t.round < s.first_new_round:  # the last release does not mark its copies, so they stay
-        s.unsure |= set(t.copied)
 
 
 def judge_refusal(s: Script, t: Step, changed: tuple[str, str] | None) -> None:
@@ -81,7 +75,7 @@ def judge_takeover(s: Script, t: Step) -> None:
         if not key_is_free(t):
             s.fail("a retry has an effect", f"{question} is stored again")
         t.idle, t.renewed = False, True
-    note_copies(s, t)
+    t.copied = copied_by(t)
     s.slots |= {mark: t.original.wrote[mark] for mark in t.kept_question}
     s.excuse(Excuse.TAKEN_OVER, *t.kept_question)
 

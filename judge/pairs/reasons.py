@@ -33,7 +33,7 @@ def intended(file: Path) -> list[Entry]:
             raise NoVerdictError(f"{file}: {lines[0]} has no reason")
         releases = re.fullmatch(r"\[([\d. ]*\d)\]", listed[0])
         if not releases:
-            raise NoVerdictError(f"{file}: {listed[0]} needs a line with its releases before it, such as [0.7.0]")
+            raise NoVerdictError(f"{file}: {listed[0]} needs a line with its releases before it, such as [0.8.0]")
         for line in listed[1:]:
             entries += [Entry(release, *place_and_change(file, line)) for release in releases[1].split()]
     return entries

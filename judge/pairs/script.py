@@ -50,7 +50,6 @@ class Script:
         self.mirror: dict[str, bool] = {}  # the same for the space's follower
         self.errors_in_cut: set[str] = set()  # the error codes that the set-ups allow, while links are cut
         self.says_age = False  # most retries say how long they have waited, as those of the client libraries do
-        self.first_new_round = 0  # earlier rounds run on the last release
         self.final: Json = {}
         self.failures: dict[str, str] = {}  # details by law
         self.judged: Counter[str] = Counter()  # how often each law was judged

@@ -132,8 +132,6 @@ class Upgrade(Setup):
 
     def prepare(self) -> None:
         self.new_binary, self.cluster.binary = self.cluster.binary, self.cluster.old_binary
-        for s in self.scripts:
-            s.first_new_round = self.LAST_OLD_ROUND + 1
 
     def after_round(self, round: int) -> None:
         if round != self.LAST_OLD_ROUND:

@@ -40,8 +40,8 @@ func TestErasuresCostOnce(t *testing.T) {
 	if moved := mustFetch(t, &erasures, edge, process(t, restored, 2)); moved.returned != lost || restored.EverywhereCount() != count {
 		t.Errorf("the exchange with the restored core moves %+v, want %d returned", moved, lost)
 	}
-	if edge.ErasuresDiffer(trust.NewsTold{Sum: edge.Sum()}) {
-		t.Error("the edge would offer requests to a core node that takes none")
+	if !edge.ErasuresDiffer(trust.NewsTold{Sum: edge.Sum()}) {
+		t.Error("an answer without the sum of the requests counts as agreement")
 	}
 }
 

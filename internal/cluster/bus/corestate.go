@@ -35,9 +35,6 @@ type CoreState struct {
 	StreamBytes int64    `json:"stream_bytes,omitempty"` // as configured
 	Applied     []uint64 `json:"applied,omitempty"`      // by partition: the last message that the store has
 
-	Removes   bool   `json:"removes,omitempty"` // always true; without it, a core node of 0.7.0 stops clearing in place
-	Objection string `json:"legacy,omitempty"`  // against clearing in place; only 0.7.0 sends and reads it
-
 	// Progress
 	Position streams.Position `json:"position,omitzero"`  // of the store in the partition's stream
 	Complete bool             `json:"complete,omitempty"` // false while the store has missed earlier messages and is not refilled

@@ -126,6 +126,9 @@ const helloTimeout = 15 * time.Second
 
 var errCoreNotReady = errors.New("the core node is not ready")
 
+// ErrHelloUnanswered says that a core node has opened its port, but does not listen for hellos.
+var ErrHelloUnanswered = errors.New("the core node is starting, or it is older than 0.8.0; then upgrade the core first")
+
 // MeetCore is the [link.Config.Admit] of an edge. The error for a core of another cluster wraps [ErrOtherCluster], and
 // says what to do.
 func (e *EdgeIDs) MeetCore(ctx context.Context, core string, ask link.Asker) error {
@@ -146,7 +149,7 @@ func (e *EdgeIDs) MeetCore(ctx context.Context, core string, ask link.Asker) err
 	case e.refused:
 		return fmt.Errorf("%w than %s. If that is this edge's own core, and was rebuilt, run there: causeway cluster adopt %s",
 			ErrOtherCluster, core, hello.AdoptionID())
-	case answer.Verdict == clusterid.NotReady:
+	case answer.Verdict != clusterid.Same:
 		return errCoreNotReady
 	case e.joinedOther(hello, answer.IDs):
 		return errors.New("a neighbour has given the store an id meanwhile")
@@ -164,7 +167,7 @@ func (e *EdgeIDs) joinedOther(said clusterid.Hello, theirs clusterid.IDs) bool {
 	return said.Unused && len(theirs) > 0 && len(e.record.IDs) > 0 && !e.record.IDs.Shares(theirs)
 }
 
-// sendHello sends one hello. The answer has no verdict if the core node runs 0.7.0, which cannot compare.
+// sendHello sends one hello, and returns it with the answer.
 func (e *EdgeIDs) sendHello(ctx context.Context, core string, ask link.Asker, withProofs bool) (h clusterid.Hello, a clusterid.Answer, err error) {
 	ctx, cancel := context.WithTimeout(ctx, helloTimeout)
 	defer cancel()
@@ -177,32 +180,13 @@ func (e *EdgeIDs) sendHello(ctx context.Context, core string, ask link.Asker, wi
 		return h, a, err
 	}
 	data, err := ask(ctx, clusterid.Subject(core), question)
-	if errors.Is(err, link.ErrNoResponder) { // the node runs 0.7.0, or it has only just opened its port
-		if err := e.checkCoreStarted(ctx, core, ask); err != nil {
-			return h, a, err
-		}
-		data, err = ask(ctx, clusterid.Subject(core), question)
-		if errors.Is(err, link.ErrNoResponder) {
-			return h, a, nil
-		}
+	if errors.Is(err, link.ErrNoResponder) {
+		return h, a, ErrHelloUnanswered
 	}
 	if err != nil {
 		return h, a, fmt.Errorf("compare the id of the cluster: %w", err)
 	}
 	return h, a, json.Unmarshal(data, &a)
-}
-
-// checkCoreStarted returns nil if the core node answers a question that every release knows. A core node listens for hellos
-// before it answers that question.
-func (e *EdgeIDs) checkCoreStarted(ctx context.Context, core string, ask link.Asker) error {
-	question, err := protocol.AppendMessage(nil, protocol.DigestAsk{Node: e.Node, Space: "default", Limit: 1, Brief: true})
-	if err != nil {
-		return err
-	}
-	if _, err := ask(ctx, protocol.DigestSubject(core), question); err != nil {
-		return fmt.Errorf("%w: %w", errCoreNotReady, err)
-	}
-	return nil
 }
 
 // HearNeighbour compares a neighbour's hello, and returns the ids to answer with. It returns [ErrOtherCluster] for an

@@ -6,7 +6,6 @@ import (
 	"math/rand/v2"
 	"reflect"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -21,7 +20,7 @@ const (
 	countsEvery = time.Minute // between two records of an edge that differ only in counts or details
 	pageItems   = 1024        // edges with their rollouts, models and modes
 
-	// cursorMark begins a cursor. It sorts before every name, so a region of 0.7.0 answers with the first page of its whole list.
+	// cursorMark begins each cursor, and alone it asks for the whole list.
 	cursorMark = "#"
 )
 
@@ -31,18 +30,16 @@ type edgeRecord struct {
 	Core   string               `json:"core,omitempty"`
 	Heard  time.Time            `json:"heard"`
 	Uses   []service.RolloutUse `json:"uses"`
-	Status *service.EdgeStatus  `json:"status,omitempty"` // a region of 0.7.0 sends none
+	Status *service.EdgeStatus  `json:"status,omitempty"` // nil if the edge is gone
 	Gone   bool                 `json:"gone,omitempty"`   // the edge was revoked or forgotten
 }
 
-// edgesTold is one page. The question is a cursor, or for a region of 0.7.0 the name after which the page begins.
+// edgesTold is one page. The question is a cursor.
 type edgesTold struct {
 	Edges     []edgeRecord `json:"edges,omitempty"`
 	Next      string       `json:"next,omitempty"`      // the question for the next page; empty: this is the last page
 	Cursor    string       `json:"cursor,omitempty"`    // the question for later changes
 	Continues bool         `json:"continues,omitempty"` // false: the asker's cursor is unknown here, so a whole list begins
-	// Objection is always sent, and empty. Without the member, a region of 0.7.0 stops clearing in place.
-	Objection *string `json:"legacy,omitempty"`
 }
 
 // edgeLog has the last change of each edge of this region. It keeps nothing about the askers, so a question can be repeated.
@@ -77,10 +74,7 @@ func (s *Service) answerEdgesPage(to, ask string, now time.Time) edgesTold {
 	if now.Sub(l.listedAt) >= relistEvery {
 		l.update(s.cfg.Edges(), now)
 	}
-	if strings.HasPrefix(ask, cursorMark) {
-		return l.changesAfter(ask, to, placed.Guards(s.region, to))
-	}
-	return l.usesAfter(ask, to)
+	return l.changesAfter(ask, to, placed.Guards(s.region, to))
 }
 
 // update logs how a list of all edges differs from the log; l.mu is held.
@@ -148,7 +142,7 @@ func isLive(e *service.EdgeStatus) bool { return e.State == service.EdgeConnecte
 func (l *edgeLog) changesAfter(cursor, to string, guarded bool) edgesTold {
 	var seen uint64
 	_, err := fmt.Sscanf(cursor, l.name+"%d", &seen)
-	told := edgesTold{Cursor: fmt.Sprint(l.name, l.last), Continues: err == nil, Objection: new("")}
+	told := edgesTold{Cursor: fmt.Sprint(l.name, l.last), Continues: err == nil}
 	first, _ := slices.BinarySearchFunc(l.changes, seen+1, func(c *edgeChange, number uint64) int { return cmp.Compare(c.number, number) })
 	items := 0
 	for _, c := range l.changes[first:] {
@@ -177,27 +171,6 @@ func (l *edgeLog) changesAfter(cursor, to string, guarded bool) edgesTold {
 func restrictedStatus(e *service.EdgeStatus) *service.EdgeStatus {
 	return &service.EdgeStatus{Node: e.Node, Version: e.Version, Heard: e.Heard, Core: e.Core, State: e.State, Contact: e.Contact, Stale: e.Stale,
 		Sync: e.Sync, BehindSince: e.BehindSince, Condition: e.Condition, Degraded: []service.EdgeMode{}, Withheld: true}
-}
-
-// usesAfter answers a region of 0.7.0 with the edges after a name that use rollouts; l.mu is held.
-func (l *edgeLog) usesAfter(name, to string) edgesTold {
-	told, items := edgesTold{Objection: new("")}, 0
-	first, found := findEdge(l.listed, name)
-	if found {
-		first++
-	}
-	for i := first; i < len(l.listed) && told.Next == ""; i++ {
-		record := l.record(&l.listed[i], to)
-		if len(record.Uses) == 0 {
-			continue
-		}
-		told.Edges = append(told.Edges, record)
-		items += 1 + len(record.Uses)
-		if items >= pageItems {
-			told.Next = record.Node
-		}
-	}
-	return told
 }
 
 // record returns the wire form of an edge, with only the rollouts in spaces that the asking region holds; l.mu is held.

@@ -20,7 +20,6 @@ type exchange struct {
 	edges, own       []service.EdgeStatus // of the teller and of the follower
 	now              time.Time
 	asker            string // the region as which the follower asks
-	old              bool   // the teller answers like 0.7.0
 	listings, sent   int
 }
 
@@ -57,9 +56,6 @@ func (x *exchange) poll(after time.Duration, lost int) int {
 	x.now, x.listings, x.sent = x.now.Add(after), 0, 0
 	page := 0
 	err := x.follower.peers["us"].edges.poll(func(ask string) (told edgesTold, _ error) {
-		if x.old && strings.HasPrefix(ask, cursorMark) {
-			ask = ""
-		}
 		data, err := json.Marshal(x.teller.answerEdgesPage(x.asker, ask, x.now))
 		must(x.t, errors.Join(err, json.Unmarshal(data, &told)))
 		page++
@@ -130,29 +126,37 @@ func TestOnlyChangesOfEdgesAreSent(t *testing.T) {
 
 func TestLostPagesOfEdgesAreRepeated(t *testing.T) {
 	t.Parallel()
-	for _, old := range []bool{false, true} {
-		x := newExchange(t, pageItems+1)
-		x.old = old
-		x.poll(0, 2)
-		if edges, gaps := x.follower.Edges(), x.follower.edgeGaps(); len(edges) > 0 || len(gaps) != 1 {
-			t.Errorf("half of the first list shows %d edges, and the gaps %v", len(edges), gaps)
-		}
-		x.poll(edgesEvery, 0)
-		x.wantCopy("after the first list")
-		x.refuse(0)
-		x.poll(edgesEvery, 1)
-		x.poll(edgesEvery, 0)
-		x.wantCopy("after a lost refusal")
+	x := newExchange(t, pageItems+1)
+	x.poll(0, 2)
+	if edges, gaps := x.follower.Edges(), x.follower.edgeGaps(); len(edges) > 0 || len(gaps) != 1 {
+		t.Errorf("half of the first list shows %d edges, and the gaps %v", len(edges), gaps)
+	}
+	x.poll(edgesEvery, 0)
+	x.wantCopy("after the first list")
+	x.refuse(0)
+	x.poll(edgesEvery, 1)
+	x.poll(edgesEvery, 0)
+	x.wantCopy("after a lost refusal")
 
-		x.teller = New(x.teller.cfg)
-		x.poll(edgesEvery, 2)
-		x.wantCopy("in the middle of another list")
-		x.teller, x.edges = New(x.teller.cfg), x.edges[1:]
-		x.poll(edgesEvery, 0)
-		x.poll(edgesEvery, 0) // a list of 0.7.0 shows a change behind its position only the next time
-		x.wantCopy("after a restart in the middle of a list")
-		if gaps := x.follower.edgeGaps(); (len(gaps) == 1) != old {
-			t.Errorf("a region of 0.7.0: %v; the gaps are %v", old, gaps)
+	x.teller = New(x.teller.cfg)
+	x.poll(edgesEvery, 2)
+	x.wantCopy("in the middle of another list")
+	x.teller, x.edges = New(x.teller.cfg), x.edges[1:]
+	x.poll(edgesEvery, 0)
+	x.wantCopy("after a restart in the middle of a list")
+	if gaps := x.follower.edgeGaps(); len(gaps) > 0 {
+		t.Errorf("the gaps are %v", gaps)
+	}
+}
+
+// A region of 0.7.0 answers without a cursor, and with only some of its edges.
+func TestIncompleteListOfEdgesIsRefused(t *testing.T) {
+	t.Parallel()
+	for _, told := range []edgesTold{{}, {Cursor: "#1", Edges: []edgeRecord{{Node: "till"}}}} {
+		var c edgeCopy
+		err := c.poll(func(string) (edgesTold, error) { return told, nil })
+		if err == nil || !c.completeAt.IsZero() {
+			t.Errorf("the page %+v gives %v, and a list of %v", told, err, c.completeAt)
 		}
 	}
 }

@@ -11,6 +11,7 @@ import (
 // The questions between regions. Packages regionlink and erasure have their own messages.
 func TestGoldenMessages(t *testing.T) {
 	t.Parallel()
+	// Shim for 0.8.0: that release sends the member at the end, and does not read it.
 	golden.JSON(t, map[string]any{
 		"namesAsk":    namesAsk{},
 		"namesTold":   trust.NamesTold{},
@@ -24,5 +25,5 @@ func TestGoldenMessages(t *testing.T) {
 		"tallyTold":   service.LabelReport{},
 		"nodesAsk":    struct{}{},
 		"nodesTold":   map[string]bool{},
-	})
+	}, "edgesTold.legacy")
 }

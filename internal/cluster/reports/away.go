@@ -90,7 +90,7 @@ func (r *Reports) outdatedAwayLists(attached map[string]bool, now time.Time) (li
 	return lists, nil
 }
 
-// splitEdges returns the reports of the edges that are away by name, and those of the attached edges that can take a list.
+// splitEdges returns the reports of the edges that are away by name, and those of the attached edges.
 func (r *Reports) splitEdges(attached map[string]bool, now time.Time) (away map[string]health.Heard, here []health.Heard) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -99,7 +99,7 @@ func (r *Reports) splitEdges(attached map[string]bool, now time.Time) (away map[
 		state, _ := r.state(name, attached[name], now)
 		if state == service.EdgeAway {
 			away[name] = h
-		} else if attached[name] && h.StatesOps {
+		} else if attached[name] {
 			here = append(here, h)
 		}
 	}

@@ -17,7 +17,7 @@ func TestEdgesHearOfAbsentWritersOfTheirSpaces(t *testing.T) {
 	r := Reports{heard: map[string]health.Heard{}, cfg: Config{Node: "core-1", Cores: 1}}
 	r.cfg.Writers = func(space string) ([]string, error) { return writers[space], nil }
 	for name, spaces := range map[string]string{"clinic-a": "fleet,ward", "clinic-b": "fleet,ward", "shop": "fleet,shop", "office": ""} {
-		r.heard[name] = health.Heard{Node: name, Spaces: spaces, StatesOps: true}
+		r.heard[name] = health.Heard{Node: name, Spaces: spaces}
 	}
 	attached := map[string]bool{"clinic-a": true, "clinic-b": true, "shop": true, "office": true}
 	for _, step := range []struct {
@@ -69,7 +69,7 @@ func TestEdgesHearOfAbsentWritersInOtherRegions(t *testing.T) {
 			t.Fatal(err)
 		}
 		r := Reports{heard: map[string]health.Heard{}, cfg: Config{Node: "core-1", Cores: 1}}
-		r.heard["clinic-a"] = health.Heard{Node: "clinic-a", Spaces: "ward", StatesOps: true}
+		r.heard["clinic-a"] = health.Heard{Node: "clinic-a", Spaces: "ward"}
 		writers := []string{"clinic-a"}
 		if c.wasHere {
 			r.heard["clinic-b"] = health.Heard{Node: "clinic-b", Spaces: "ward"}

@@ -38,7 +38,7 @@ func (r *Reports) Examine(ctx context.Context, name string) (service.Examination
 	case x.Edge.State == service.EdgeAway:
 		x.Unanswered = "the edge is cut off, switched off, or uses another region"
 	case x.Edge.State == service.EdgeTooOld:
-		x.Unanswered = "the edge is older than 0.7.0, so the core refuses it; upgrade it"
+		x.Unanswered = "the edge is older than 0.8.0, so the core refuses it; upgrade it"
 	default:
 		asked := r.cfg.Wall()
 		found, err := r.askForFindings(ctx, name)

@@ -1,7 +1,6 @@
 package reports
 
 import (
-	"strings"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/auth/trust"
@@ -48,7 +47,6 @@ func (r *Reports) ForRollouts(known Known, now time.Time) []service.RolloutRepor
 			continue
 		}
 		report := service.RolloutReport{Node: e.Node, Uses: e.Rollouts}
-		report.Old = e.Version == "" || strings.HasPrefix(e.Version, "0.7.") // a region of 0.7.0 does not tell the release
 		report.Here = e.Core != "" || now.Sub(e.Heard) < presentAfterCut
 		report.Gone = !report.Here && r.absence(e.Heard, now) >= rollout.LongAbsence
 		if m != nil && unheard[e.Node] && e.Core == "" {

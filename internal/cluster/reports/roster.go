@@ -22,8 +22,6 @@ const (
 type roster struct {
 	Core  string        `json:"core"`
 	Edges []rosterEntry `json:"edges"`
-	// Measures is always true. Without it, a core node of 0.7.0 ignores OwedMS.
-	Measures bool `json:"measures,omitempty"`
 	// NewCluster is as in [protocol.NodeReport].
 	NewCluster bool `json:"new_cluster,omitempty"`
 	// TooOld names an edge that the core node has just refused because of its release.
@@ -91,7 +89,6 @@ func (r *Reports) tellRoster() {
 
 func (r *Reports) publishRoster(told roster) {
 	told.Core = r.cfg.Node
-	told.Measures = true
 	told.NewCluster = r.clusterIsNew()
 	data, err := json.Marshal(told)
 	if err == nil {

@@ -23,7 +23,7 @@ type settledAnswers struct {
 
 // Settled reports whether each edge of a space has said that an op is settled there; see [sweep.Settling]. It asks the
 // edges that have not said so.
-// Edges of 0.7.0 cannot say that, and edges without a report are left to [Reports.HeardSince].
+// Edges without a report are left to [Reports.HeardSince].
 func (r *Reports) Settled(space string, op vclock.Dot) bool {
 	excluded := r.cfg.Excluded(space)
 	all, asks := r.checkSettled(protocol.FeedSeq{Space: space, Origin: op.Origin, Seq: op.Seq}, excluded, time.Now())
@@ -46,7 +46,7 @@ func (r *Reports) checkSettled(op protocol.FeedSeq, excluded map[string]bool, no
 	var lagging []string
 	var pause time.Duration
 	for name, h := range r.heard {
-		if !h.StatesOps || !sweep.EdgeWritesTo(h, op.Space) || excluded[name] {
+		if !sweep.EdgeWritesTo(h, op.Space) || excluded[name] {
 			continue
 		}
 		pause += askEach

@@ -16,7 +16,7 @@ func TestPruningWaitsForEachEdgeToApplyIt(t *testing.T) {
 	now := time.Now()
 	r := Reports{heard: map[string]health.Heard{}, questions: map[protocol.Feed]*settledAnswers{}}
 	for name, report := range map[string]protocol.NodeReport{
-		"till": {StatesOps: true}, "old": {}, "elsewhere": {StatesOps: true, Spaces: "office"}, "excluded": {StatesOps: true},
+		"till": {}, "elsewhere": {Spaces: "office"}, "excluded": {},
 	} {
 		report.Core = "core-1"
 		r.heard[name] = health.Heard{NodeReport: report, At: uint64(now.UnixMilli())}

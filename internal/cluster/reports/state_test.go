@@ -124,7 +124,7 @@ func TestEdgeIsBehind(t *testing.T) {
 			t.Errorf("after %v the roster says %+v, want %v", after, own[i], owed["near"])
 		}
 		age := after.Milliseconds()
-		r.learn(roster{Core: "core-2", Measures: true, Edges: []rosterEntry{{Node: "far", ReportMS: age, OwedMS: farOwed.Milliseconds()},
+		r.learn(roster{Core: "core-2", Edges: []rosterEntry{{Node: "far", ReportMS: age, OwedMS: farOwed.Milliseconds()},
 			{Node: "files", ReportMS: age}}}, now)
 		r.contacts["near"] = contact{core: "core-1", at: now, current: true}
 		for name, sync := range want {
@@ -181,5 +181,6 @@ func TestReportOvertakesLeaving(t *testing.T) {
 
 func TestGoldenMessages(t *testing.T) {
 	t.Parallel()
-	golden.JSON(t, map[string]any{"roster": roster{}, "Absence": service.Absence{}})
+	// Shim for 0.8.0: that release sends the member at the end, and does not read it.
+	golden.JSON(t, map[string]any{"roster": roster{}, "Absence": service.Absence{}}, "roster.measures")
 }

@@ -9,8 +9,7 @@ import (
 // clusterIsNew reports whether this node knows of no node of its cluster that has run a release before 0.8.0.
 func (r *Reports) clusterIsNew() bool { return r.cfg.Mark != nil && !r.cfg.Mark.Upgraded() }
 
-// markUpgradedUnlessNew marks the cluster as upgraded, unless another node has said that the cluster is new. A node of
-// 0.7.0 never says that the cluster is new.
+// markUpgradedUnlessNew marks the cluster as upgraded, unless another node has said that the cluster is new.
 func (r *Reports) markUpgradedUnlessNew(isNew bool) {
 	if !isNew && r.cfg.Mark != nil {
 		r.cfg.Mark.MarkUpgraded()

@@ -38,7 +38,7 @@ func (f fleet) edges(at topic) []rollout.Edge {
 	edges := make([]rollout.Edge, 0, len(users))
 	listed := make(map[string]bool, len(users))
 	for _, report := range users {
-		e := rollout.Edge{Node: report.Node, Here: report.Here, Gone: report.Gone, Old: report.Old}
+		e := rollout.Edge{Node: report.Node, Here: report.Here, Gone: report.Gone}
 		for _, use := range report.Uses {
 			if (topic{use.Space, use.Session}) == at {
 				e.Version, e.Good, e.Refused, e.Why = use.Version, use.Good, use.Refused, use.Why
@@ -49,7 +49,7 @@ func (f fleet) edges(at topic) []rollout.Edge {
 	}
 	for _, report := range f.unheard {
 		if !listed[report.Node] && !report.Gone && report.MayUse(at.space) {
-			edges = append(edges, rollout.Edge{Node: report.Node, Old: report.Old, Unheard: true})
+			edges = append(edges, rollout.Edge{Node: report.Node, Unheard: true})
 		}
 	}
 	slices.SortFunc(edges, func(a, b rollout.Edge) int { return cmp.Compare(a.Node, b.Node) })

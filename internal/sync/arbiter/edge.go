@@ -127,7 +127,7 @@ func (e Edge) Settle(space string, writes, reminded bool) (settled bool, err err
 		ask.Kind = protocol.AskAsWriter
 	}
 	told := e.Host.AskClaim(ask)
-	if told == nil || told.Space == 0 && told.Waits == "" { // the home is away, or a core node of 0.7.0 has answered
+	if told == nil || told.Space == 0 && told.Waits == "" { // the home is away
 		return false, nil
 	}
 	mine := wants && told.Space == protocol.SpaceYours

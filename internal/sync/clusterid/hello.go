@@ -10,8 +10,7 @@ import (
 	"github.com/causeway-sync/causeway/protocol/replica"
 )
 
-// Subject is where a core node answers a [Hello]. It is below cw.ask, because a core node of 0.7.0 that has
-// certificates lets edges without one publish only to the subjects that it knows.
+// Subject is where a core node answers a [Hello]. It is below cw.ask, to which an edge without a certificate may publish.
 func Subject(core string) string { return protocol.AskSubjectOf(core) + "=hello" }
 
 // Hello says which cluster an edge belongs to. It names no space and no session.

@@ -23,8 +23,8 @@ type brokenBacklog struct {
 func newBrokenBacklog(t *testing.T) *brokenBacklog {
 	h := &labelSweeper{sweeper: &sweeper{Host: syncfixture.NewHost(t, "core-1"), level: true}}
 	b := &brokenBacklog{labelSweeper: h, t: t, edge: syncfixture.NewPeer(t, "edge-1"), core: &syncfixture.Peer{T: t, Disk: h.Disk, Rep: h.Rep, WallTime: h.WallTime}}
-	b.sweep = Sweep{Host: h, Node: "core-1", Erases: true, Backlogs: Backlogs{Patience: time.Hour, Wall: time.Now,
-		Since: func(string) (uint64, bool) { return 1, true }, MaySend: func(string, FreeingWait) bool { return !b.revoked }}}
+	b.sweep = Sweep{Host: h, Node: "core-1", Erases: true, Backlogs: Backlogs{Patience: time.Hour,
+		MaySend: func(string, FreeingWait) bool { return !b.revoked }}}
 	for _, id := range []string{"kiosk", "guest", "own"} {
 		b.edge.Must(id, session.OpenSession{Labels: map[string]string{"user": "ann"}})
 	}

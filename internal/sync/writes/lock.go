@@ -27,8 +27,6 @@ func AskLock(h Host, ask protocol.ClaimAsk) (granted bool, err error) {
 		return false, fmt.Errorf("%w: edge %s grants the locks of space %s", refusal.ErrNoArbiter, told.Waits, ask.Space)
 	case fallback != "":
 		return false, fmt.Errorf("%w: locks in space %s need the core (%s)", refusal.ErrNoArbiter, ask.Space, fallback)
-	case !told.Lock:
-		return false, fmt.Errorf("%w: core node %s needs an upgrade to grant locks", refusal.ErrNoArbiter, told.Core)
 	}
 	return told.Outcome == protocol.ClaimWon, nil
 }

@@ -33,8 +33,9 @@ func File(t *testing.T, path, text string) {
 //
 // testdata/messages.golden has each message twice: empty, and with every field set. So a new field cannot go unnoticed.
 // Each testdata/messages-RELEASE.golden is that file as a release wrote it. Today's types must decode its messages, and
-// encode all their fields again with the same values.
-func JSON(t *testing.T, messages map[string]any) {
+// encode all their fields again with the same values. unread names the exceptions, each as MESSAGE.MEMBER: members
+// that the release sends but does not read.
+func JSON(t *testing.T, messages map[string]any, unread ...string) {
 	t.Helper()
 	var text strings.Builder
 	for _, name := range slices.Sorted(maps.Keys(messages)) {
@@ -56,7 +57,11 @@ func JSON(t *testing.T, messages map[string]any) {
 			}
 			decoded := reflect.New(reflect.TypeOf(messages[name])).Interface()
 			must(t, json.Unmarshal([]byte(sent), decoded))
-			if again := encode(t, decoded); !includes(parse(t, again), parse(t, sent)) {
+			want := parse(t, sent)
+			if members, isObject := want.(map[string]any); isObject {
+				maps.DeleteFunc(members, func(member string, _ any) bool { return slices.Contains(unread, name+"."+member) })
+			}
+			if again := encode(t, decoded); !includes(parse(t, again), want) {
 				t.Errorf("%s: %sis encoded again as %s", path, line, again)
 			}
 		}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"fmt"
 	"maps"
 	"os"
 	"os/exec"
@@ -14,17 +15,27 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/testing/porttest"
 	"github.com/causeway-sync/causeway/internal/testing/storetest"
 )
 
-// An edge of 0.4.0 clears and writes offline while another site writes. The upgraded core refuses that edge, and lists it
-// as too old. After one upgrade of the edge, all nodes agree and have every write. A second edge of 0.4.0 is stolen, and
+// An old edge clears and writes offline while another site writes. The upgraded core refuses that edge, and lists it
+// as too old. After one upgrade of the edge, all nodes agree and have every write. A second old edge is stolen, and
 // gets the order to erase itself although the core refuses it.
 //
 //test:norace runs the shipped program
 func TestTooOldEdgeLosesNothing(t *testing.T) {
 	t.Parallel()
-	f := foundFleet(t, Numbered("0.4.0").build(t), "eu")
+	for _, version := range []string{"0.4.0", "0.7.0"} { // the first one clears a session by forgetting it
+		t.Run(version, func(t *testing.T) {
+			t.Parallel()
+			checkTooOldEdge(t, Numbered(version))
+		})
+	}
+}
+
+func checkTooOldEdge(t *testing.T, r Release) {
+	f := foundFleet(t, r.build(t), "eu")
 	office := f.addEdge("office", "eu")
 	shop := f.addEdge("shop", "eu")
 	stolen := f.addEdge("stolen", "eu")
@@ -67,12 +78,12 @@ func TestTooOldEdgeLosesNothing(t *testing.T) {
 	f.awaitErasureState(erasure.ID, shop, "pending", "finished")
 }
 
-// All nodes of a core of 0.6.0 stop, and start with today's binary. The core has all its data, without help from the edge.
+// All nodes of a core of 0.7.0 stop, and start with today's binary. The core has all its data, without help from the edge.
 //
 //test:norace runs the shipped program
 func TestTooOldCoreUpgradesAllAtOnce(t *testing.T) {
 	t.Parallel()
-	f := foundFleet(t, Numbered("0.6.0").build(t), "eu")
+	f := foundFleet(t, Numbered("0.7.0").build(t), "eu")
 	shop := f.addEdge("shop", "eu")
 	open(t, shop.URL()+e2etest.Sessions, e2etest.SharedSession, "all")
 	e2etest.Converge(t, "default", urlsOf(f.nodes())...)
@@ -102,6 +113,43 @@ func TestTooOldCoreUpgradesAllAtOnce(t *testing.T) {
 	f.checkExportsEqual(f.nodes()...)
 }
 
+// An edge that is upgraded before its core of 0.7.0 does not attach, and says why. Its writes arrive after the upgrade
+// of the core. An edge with a certificate finds that out at its attach, and one without at its hello.
+//
+//test:norace runs the shipped program
+func TestEdgeWaitsForTooOldCore(t *testing.T) {
+	t.Parallel()
+	old := Numbered("0.7.0").build(t)
+	for _, withCertificate := range []bool{false, true} {
+		t.Run(fmt.Sprint("certificate=", withCertificate), func(t *testing.T) {
+			t.Parallel()
+			dir, nats := t.TempDir(), porttest.Address(t)
+			hub, till := certifiedNode(t, dir, "core", "core-1", nats), certifiedNode(t, dir, "edge", "till-1", nats)
+			if withCertificate {
+				administer(t, old, hub.Data, "cluster", "found", "acme", "--name", "core-1")
+			}
+			hub.Start(old)
+			if withCertificate {
+				admit(t, old, hub, till.Data, "--spaces", "default")
+			}
+			till.Start(today(t))
+			e2etest.Await(t, "the edge to say that its core is too old", func() bool {
+				return strings.Contains(e2etest.Page(t, till.URL+"/v1/status"), "upgrade the core first")
+			})
+			open(t, till.URL+e2etest.Sessions, "ann", "ann")
+			e2etest.Say(t, till.URL, "ann", "user", "without a core")
+
+			hub.Stop()
+			hub.Start(today(t))
+			awaitAttached(t, till.URL)
+			converge(t, hub, till)
+			if got := e2etest.Messages(t, hub.URL, "default", "ann"); len(got) != 1 {
+				t.Errorf("the core has %q, want the edge's message", e2etest.Texts(got))
+			}
+		})
+	}
+}
+
 // replaceHistory clears a session and appends a message, as an adapter does.
 func replaceHistory(t *testing.T, node *e2etest.Process, session, text string) {
 	t.Helper()
@@ -113,7 +161,7 @@ func replaceHistory(t *testing.T, node *e2etest.Process, session, text string) {
 func (f *fleet) awaitRefused(edge *e2etest.Process) {
 	f.t.Helper()
 	e2etest.Await(f.t, edge.Config.Node+" to say that it is too old", func() bool {
-		return strings.Contains(e2etest.Page(f.t, edge.URL()+"/v1/status"), "older than 0.7.0; upgrade it")
+		return strings.Contains(e2etest.Page(f.t, edge.URL()+"/v1/status"), "older than 0.8.0; upgrade it")
 	})
 	f.awaitEdgeState(edge, "too_old")
 }

@@ -68,7 +68,7 @@ func openShops(ctx context.Context, c *agedCore, api *client.Client, shops int) 
 		name := fmt.Sprintf("till-%04d", shop)
 		statement, err := json.Marshal(erasure.Statement{Spaces: map[string]erasure.Marks{"default": nil, aged.Space(shop): nil}})
 		note, unwritten := json.Marshal(erasure.Note{Run: "1", Number: 1, Sum: erasure.SumOf(statement), Piece: statement})
-		data, unencoded := protocol.AppendMessage(nil, protocol.NodeReport{Node: name, Core: c.node.Node, Erasures: note, Removes: true})
+		data, unencoded := protocol.AppendMessage(nil, protocol.NodeReport{Node: name, Core: c.node.Node, Erasures: note})
 		if err := errors.Join(err, unwritten, unencoded, nc.Publish(protocol.ReportSubject(name), data)); err != nil {
 			return err
 		}

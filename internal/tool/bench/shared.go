@@ -116,7 +116,7 @@ func (s *sharer) say(m protocol.Send) {
 func (s *sharer) attach(ctx context.Context, held []protocol.OriginHead) error {
 	began := time.Now()
 	s.say(protocol.Send{Place: protocol.ToCore, Name: s.core, Message: protocol.Attach{Request: 1, Node: s.name, Instance: s.name,
-		Cluster: "causeway", Origin: s.feed.Origin, Quiet: protocol.MaxQuiet, Part: protocol.Part{N: 1},
+		Cluster: "causeway", Origin: s.feed.Origin, Quiet: protocol.MaxQuiet, Part: protocol.Part{N: 1}, Room: protocol.MaxMessageBytes,
 		Spaces: []protocol.SpaceHeads{{Space: s.feed.Space, Feeds: held}}}})
 	select {
 	case <-s.granted:

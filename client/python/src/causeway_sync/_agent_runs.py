@@ -125,7 +125,7 @@ class Runs:
             if problem.code in MISSING:
                 return None
             raise
-        pending = (yield from _approvals.read_if_kept(calls, open=True)) or []
+        pending = yield from _approvals.read(calls, open=True)
         decided = [one["question"] for one in pending if "decision" in one and _is_of_run(one)]
         known = (yield from _approvals.read(calls, open=False)) if decided else []
         for question in decided:

@@ -91,16 +91,6 @@ def read(calls: SessionCalls, open: bool) -> Steps[list[Approval]]:
     return page["approvals"]
 
 
-def read_if_kept(calls: SessionCalls, open: bool) -> Steps[list[Approval] | None]:
-    """Returns None at a node of 0.7.0, which keeps no approvals."""
-    try:
-        return (yield from read(calls, open))
-    except Problem as problem:
-        if problem.status not in (404, 405) or problem.code.startswith("session_"):
-            raise
-    return None
-
-
 def ask(calls: SessionCalls, call: str, **fields: Any) -> Steps[Approval]:
     return calls.ask("PUT", "tools", call, "approval", body=_given(fields))
 

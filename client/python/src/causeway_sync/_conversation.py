@@ -9,7 +9,8 @@ from typing import Any, Protocol
 
 from ._agenda import WINDOW, Agenda, agenda_of, followed, question_before
 from ._answer import log, say
-from ._approvals import Approval, ClaimAwaited, read_if_kept
+from ._approvals import Approval, ClaimAwaited
+from ._approvals import read as read_approvals
 from ._async_session import AsyncSession
 from ._errors import CausewayError, Problem
 from ._missing import MARK, incomplete
@@ -149,7 +150,7 @@ class Conversation:
     async def read_open_approvals(self, document: Document) -> list[Approval]:
         if document["labels"].get("waiting.approval") != "yes":
             return []
-        return await self.session._run(read_if_kept(self.session._calls, open=True)) or []
+        return await self.session._run(read_approvals(self.session._calls, open=True))
 
     async def resume(self, approvals: list[Approval], document: Document) -> float:
         """Gives the handler a turn for the decisions. Its claim is never completed: the outcomes end the work."""

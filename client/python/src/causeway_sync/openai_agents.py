@@ -26,8 +26,6 @@ from ._turn import is_serving
 LABELS = {"kind": "openai-agents"}
 ITEMS_WITH_IDS = View(True, lambda message: [(message["id"], item) for item in to_item(message)])
 MESSAGES = View(True, lambda message: [(message["id"], to_item(message), bool(message.get("redacted")))])
-# Refusals of a compaction after which the history is cleared and appended. Only nodes of 0.7.0 say upgrade_pending.
-NO_COMPACTION = ("upgrade_pending", "batch_too_large")
 # Refusals of an item of a further type: for a member that has another meaning in a message, for a role that the token
 # lacks, or for an output whose call the node does not know.
 NOT_AS_IT_IS = ("invalid_body", "unknown_field", "role_not_allowed", "tool_call_unknown", "tool_call_answered")
@@ -261,7 +259,7 @@ class CausewaySession:
         try:
             yield from _in_best_form(items, write)
         except Problem as problem:
-            if problem.code in (*NO_COMPACTION, *MISSING):
+            if problem.code in ("batch_too_large", *MISSING):  # the history is then cleared and appended
                 return False
             raise
         self._found_erased, self._erased_here, self._used = False, False, True

@@ -98,7 +98,7 @@ var writeHeaders = []struct{ name, doc string }{
 	{parse.HeaderKey, "1 to 256 printable ASCII characters; the same request under the same key gives the first answer again"},
 	{parse.HeaderAge, "milliseconds since the write was made and since its first attempt, and the session's version when it was made, " +
 		"like 5000; tried=200; version=V, so that a late write does not undo a clearing or an erasure. Without this header the parameters age and tried of Content-Type count. " +
-		"Nodes before 0.7.0 ignore this header; see docs/reference/http.md"},
+		"See docs/reference/http.md"},
 	{parse.HeaderDurability, "local (default), core, or remote: also held by a second region"},
 	{parse.HeaderActor, "who asks; at most 256 bytes"},
 	{parse.HeaderAfter, "up to 256 versions that you saw at other nodes; new messages are listed after all that they cover"},

@@ -280,7 +280,7 @@ func (e *Edge) report(ctx context.Context) error {
 		}
 		timer.Reset(health.ReportEvery)
 		released := e.Released()
-		r := protocol.NodeReport{Node: e.name, Version: "light", Core: core, Spaces: FleetSpace + "," + e.space, Removes: true, Rollouts: e.fleet.inUse(),
+		r := protocol.NodeReport{Node: e.name, Version: "light", Core: core, Spaces: FleetSpace + "," + e.space, Rollouts: e.fleet.inUse(),
 			BytesFree: 20 << 30, Backlog: e.Ops() - released, Sessions: uint64(len(e.Talks())), Absence: []byte("{}")}
 		e.trouble.addTo(&r)
 		if !reports.Due(protocol.Instant(time.Since(began)), core, r) {

@@ -23,7 +23,7 @@ class Recorder:
     def open_approvals(self) -> Steps[list[Approval]]:
         if not self.link.thread.labelled:
             return []
-        return (yield from _approvals.read_if_kept((yield from self.link.home.locate()), open=True)) or []
+        return (yield from _approvals.read((yield from self.link.home.locate()), open=True))
 
     def ask(self, without_call: bool) -> Steps[None]:
         """Records what the interrupts ask, and then closes what the run has left behind.
@@ -31,9 +31,9 @@ class Recorder:
         A question that is about no tool call is recorded only with ``without_call``.
         """
         link, calls = self.link, (yield from self.link.home.locate())
-        known = (yield from _approvals.read_if_kept(calls, open=False)) if self.reader().rules.messages else None
-        if known is None:
+        if not self.reader().rules.messages:
             return
+        known = yield from _approvals.read(calls, open=False)
         pending = yield from link.reading(lambda: asks.pending_requests(self.reader(), known))
         requests = [one for one in pending if one.tool or without_call]
         lacking = [one for one in requests if not any(map(one.ask.names, known))]
@@ -65,7 +65,7 @@ class Recorder:
         thread = self.link.thread
         if not any(head.get("decided") or thread.archive.interrupts(head) for head in thread.heads("")):
             return []
-        return (yield from _approvals.read_if_kept((yield from self.link.home.locate()), open=False)) or []
+        return (yield from _approvals.read((yield from self.link.home.locate()), open=False))
 
     def is_dropped(self, known: list[Approval]) -> Steps[bool]:
         """Whether no decision can bring the run on, because a redaction or staff closed its approvals."""
@@ -111,8 +111,8 @@ class Recorder:
         entry = link.thread.archive.checkpoints.get(("", found.checkpoint["id"]))
         if not entry or not (stored := asks.stored_asks(reader, [entry])):
             return
-        known = yield from _approvals.read_if_kept((yield from link.home.locate()), open=False)
-        approvals = asks.with_approvals(stored, known or [])
+        known = yield from _approvals.read((yield from link.home.locate()), open=False)
+        approvals = asks.with_approvals(stored, known)
         resumes.apply_changes(found.checkpoint, reader.rules.messages or "", approvals)
         requests = yield from link.reading(lambda: asks.requests_of(self.reader(), entry, ()))
         for ask in (one.ask for one in requests if one.ask in approvals and {one.ask.interrupt, ""} & values.keys()):
