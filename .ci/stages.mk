@@ -236,6 +236,9 @@ backups: build
 links: build
 	for trial in $(or $(ARGS),small-packets far streams mobile satellite thin); do python3 -m judge.links $(BIN) $$trial || exit; done
 
+# The commit of the last release, from the last row of the table of releases.
+LAST_RELEASE := $(lastword $(shell sed -n 's/^.{"[0-9.]*", "\([0-9a-f]*\)"},$$/\1/p' internal/testing/releases/releases.go))
+
 # The upgrades start from the last release.
 OLD ?= bin/released/$(LAST_RELEASE)/causeway
 # powercuts: 100 power cuts below the file system (needs root, FUSE and loop devices; ARGS='--seed 7 --scenario edge').
