@@ -84,6 +84,8 @@ type ErasureRequest struct {
 	Op      Op
 	Body    LabelErasure
 	retries []ErasureID
+	// successors are the later requests that may have replaced this one by way of a request that is missing here.
+	successors []ErasureID
 }
 
 // ErasureRequestsFor reads the requests in force for a label. A request is left out if a retry of it has been replaced.
@@ -115,13 +117,38 @@ func ErasureRequestsFor(r Reader, space string, label Digest) ([]ErasureRequest,
 			requests = append(requests, q)
 		}
 	}
-	return requests, nil
+	return requests, noteSuccessors(r, space, requests)
 }
 
-// KnownTo reports whether the author of an op that writes the label knew of the request.
+// noteSuccessors fills in the successors of the requests in force for one label.
+//
+// A request names only those that it replaces directly. If a node has given up waiting for one in the middle of such a chain, an
+// earlier one still looks as if it were in force. It must not erase what was written in knowledge of the chain's last request.
+// A request has a later stamp than all that it replaces, so only a later one can be a successor.
+func noteSuccessors(r Reader, space string, requests []ErasureRequest) error {
+	if len(requests) < 2 {
+		return nil
+	}
+	m, err := HeadAt(r, space, ErasureSession)
+	if err != nil || m == nil || !m.HasHoles {
+		return err
+	}
+	for i := range requests {
+		for _, other := range requests {
+			if other.Op.Stamp.Compare(requests[i].Op.Stamp) > 0 {
+				requests[i].successors = append(requests[i].successors, other.Body.ID)
+			}
+		}
+	}
+	return nil
+}
+
+// KnownTo reports whether the author of an op that writes the label knew of the request, or of a possible successor.
 func (q *ErasureRequest) KnownTo(op *Op) bool {
 	_, knew, _ := LabelsOf(op.Body)
-	return slices.ContainsFunc(knew.IDs, func(id ErasureID) bool { return id == q.Body.ID || slices.Contains(q.retries, id) })
+	return slices.ContainsFunc(knew.IDs, func(id ErasureID) bool {
+		return id == q.Body.ID || slices.Contains(q.retries, id) || slices.Contains(q.successors, id)
+	})
 }
 
 // coversAll reports whether writes is not empty and the request covers each of them.

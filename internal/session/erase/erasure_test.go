@@ -15,6 +15,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session/enginetest"
 	"github.com/causeway-sync/causeway/internal/session/erase"
 	"github.com/causeway-sync/causeway/internal/session/merge"
+	"github.com/causeway-sync/causeway/vclock"
 )
 
 var eraseAnn = session.EraseLabel{Label: "user=ann"}
@@ -164,6 +165,38 @@ func TestWhereClocksDecideAnErasure(t *testing.T) {
 		judge(core)
 	}
 	wantLeft(core, "after", "next-year")
+}
+
+// Three requests follow each other, and the core has given up waiting for the second one. The first one then looks as if it were
+// in force. It spares a session whose author knew the third one. Other sessions are erased, and so is that one by a new request.
+func TestErasureBeforeALostOneSparesWhoCameBack(t *testing.T) {
+	t.Parallel()
+	first, lost, last := enginetest.Indexed(t)
+	core, unaware, _ := enginetest.Indexed(t)
+	core.Origin, unaware.Origin = "core~aaaaaaaa", "unaware~aaaaaaaa"
+	first.Do(session.ErasureSession, eraseAnn)
+	lost.PullAll(first)
+	lost.Do(session.ErasureSession, eraseAnn)
+	last.PullAll(lost)
+	third := last.Do(session.ErasureSession, eraseAnn).Ops[0].Dot
+	last.Do("came-back", session.OpenSession{Labels: enginetest.User("ann")})
+	unaware.Do("concurrent", session.OpenSession{Labels: enginetest.User("ann")})
+
+	for _, r := range []*enginetest.Replica{first, last, unaware} {
+		core.Pull(r, r.Origin, -1)
+	}
+	if err := merge.Release(core.Tx, enginetest.Space, session.ErasureSession, []vclock.Dot{third}); err != nil {
+		t.Fatal(err)
+	}
+	core.Waiting = nil
+	judge(core)
+	wantLeft(core, "came-back")
+
+	first.Wall += 1000
+	first.Do(session.ErasureSession, eraseAnn) // its node has neither the session nor the third request
+	core.PullAll(first)
+	judge(core)
+	wantLeft(core)
 }
 
 func TestRetriedErasureSparesWhoCameBack(t *testing.T) {

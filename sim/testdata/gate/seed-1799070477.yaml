@@ -1,5 +1,4 @@
 # Found: while the whole core was refilled, an old request erased labelled-13, which was opened by a node that knew that request.
-# known-issue erasure-reaches-later-session: an erasure by label spares other sessions
 drawn: true
 name: ""
 shows: ""
