@@ -34,7 +34,10 @@ func nearOfUnusedEdge(t *testing.T) *near {
 // first request.
 func TestNeighboursStayPlain(t *testing.T) {
 	t.Parallel()
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusNoContent) }))
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set(idsHeader, "")
+		w.WriteHeader(http.StatusNoContent)
+	}))
 	defer server.Close()
 	n := nearOfUnusedEdge(t)
 	if _, err := n.post(t.Context(), strings.TrimPrefix(server.URL, "http://"), nil, false); err != nil {

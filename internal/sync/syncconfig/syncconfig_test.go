@@ -73,7 +73,7 @@ func TestMachines(t *testing.T) {
 	}
 	want := protocol.DefaultCoreConfig()
 	want.Freeing = protocol.FreeInNewCluster
-	if got := plain.CoreMachine(); got != want {
+	if got := plain.CoreMachine(); !reflect.DeepEqual(got, want) {
 		t.Errorf("the defaults give %+v, want %+v", got, want)
 	}
 	s := Settings{Keys: Default(), Neighbours: true, History: time.Hour + time.Microsecond, LinkTimeout: time.Minute, PackFrames: true}
