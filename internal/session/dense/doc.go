@@ -17,8 +17,8 @@
 //	a compact 1
 //	a pull b
 //
-// A number picks a message, counted from the end, or a variant of the step. requests_test.go has the requests of
-// clients, and steps_test.go all other steps.
+// A number picks a message, where 0 is the last one, or a variant of the step. requests_test.go has the requests of
+// clients, and steps_test.go all other steps. A node may refuse a request, as it does before `open`: the trace shows that.
 //
 // A failed history is shrunk, and printed as a plan with a trace. Commit the plan with the fix, as a file in
 // testdata/plans. Each run checks those plans by all laws. The plans in testdata/known show faults that are not mended

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/causeway-sync/causeway/internal/format/textfile"
 )
 
 // nodeNames has a letter for each node that a plan may name.
@@ -75,7 +77,11 @@ func (p plan) nodes() int {
 
 // parsePlan reads the text of a plan. A comment begins with #.
 func parsePlan(text string) (p plan, _ error) {
-	for line := range strings.Lines(text) {
+	decoded, err := textfile.Decode([]byte(text))
+	if err != nil {
+		return nil, err
+	}
+	for i, line := range strings.Split(string(decoded), "\n") {
 		line, _, _ = strings.Cut(line, "#")
 		words := strings.Fields(line)
 		if len(words) == 0 {
@@ -83,7 +89,7 @@ func parsePlan(text string) (p plan, _ error) {
 		}
 		s, ok := parseStep(words)
 		if !ok {
-			return nil, fmt.Errorf("%q is no step", strings.TrimSpace(line))
+			return nil, fmt.Errorf("line %d: %q is no step; requests_test.go and steps_test.go list the steps", i+1, strings.TrimSpace(line))
 		}
 		p = append(p, s)
 	}
