@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -47,7 +48,8 @@ func TestExportFromAllSpaces(t *testing.T) {
 				t.Errorf("the request gives\n%s\nand the command\n%s", answer.body, got)
 			}
 		}
-		if got := export("--space clinic --label user=mother"); strings.Count(got, "mother's") != 3 || strings.Contains(got, "son") {
+		son := regexp.MustCompile(`\bson\b`) // the random id of a message can have these letters too
+		if got := export("--space clinic --label user=mother"); strings.Count(got, "mother's") != 3 || son.MatchString(got) {
 			t.Errorf("the mother's export:\n%s", got)
 		}
 		c.says("export --all-spaces --label user=son", "son's note", `"space":"shop"`)

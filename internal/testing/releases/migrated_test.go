@@ -5,8 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"math"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -133,8 +135,12 @@ func readMigrated(t *testing.T, r session.Reader, space, id string) migratedSess
 		must(t, err)
 		fmt.Fprintf(&systems, "%x ", e.Key[len(e.Key)-8:])
 	}
-	notice, err := r.Get(session.Replacement{Space: space, Session: id}.Key())
+	// The sweep of the release may have dated a notice before the node stopped. That changes the notice's key.
+	notices, err := session.ReplacementsFrom(r, session.Replacement{}, math.MaxUint64, math.MaxInt)
 	must(t, err)
+	notice := slices.ContainsFunc(notices, func(n session.Replacement) bool {
+		return n.Space == space && n.Session == id && n.At != session.PrunedAt
+	})
 	listed, err := r.Get(session.LabelKey(space, session.ConflictsHash(), id))
 	must(t, err)
 	conflicts := []any{listed != nil}
@@ -142,7 +148,7 @@ func readMigrated(t *testing.T, r session.Reader, space, id string) migratedSess
 		must(t, err)
 		conflicts = append(conflicts, string(e.Key))
 	}
-	return migratedSession{rank: fmt.Sprint(m.Top), systems: systems.String(), notice: notice != nil, conflicts: fmt.Sprint(conflicts)}
+	return migratedSession{rank: fmt.Sprint(m.Top), systems: systems.String(), notice: notice, conflicts: fmt.Sprint(conflicts)}
 }
 
 func compareSessions(t *testing.T, what string, got, migrated map[string]migratedSession) {
