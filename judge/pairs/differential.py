@@ -30,11 +30,11 @@ from judge.system import NoVerdictError
 
 BOXES = ["chat"] * 16 + ["chain"] * 3 + list(REDIS_READ)
 BANNED = {"large"}  # the changes show a replaced large value until the node frees it in the background
-# Times, and the ids that a node makes up.
+# Times, the ids that a node makes up, and the digest of a request, which can resend such ids.
 GENERATED = re.compile(
     r"\d{4}-\d\d-\d\dT[\d:.]+Z|\b(\d+h)?\d+m[\d.]+s|\b\d{10}\b|(?<=until\": \")\d+"
     r"|lone~\w+(\.\d+)?([-+]\w+)?|k~[\w-]+|[_-]cw[\w-]+|item_x[\w-]+|msg_[A-Z2-7]{26}|[0-9a-f]{16,}"
-    r"|(?<=asker-)[A-Z2-7]{26}"
+    r"|(?<=asker-)[A-Z2-7]{26}|(?<=request\": \")[a-z2-7]{16}"
 )
 PARTS = {"a": "question", "b": "answer", "c": "own words", "d": "own words"}  # of a turn, by a marker's letter
 Found = tuple[str, str, str]  # a place, a change, and a detail
