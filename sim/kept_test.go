@@ -77,7 +77,8 @@ var shapes = map[string]generate.Shape{"large": generate.Large(), "regions": {Re
 func parseSeeds(text string) (list []listedRun, _ error) {
 	for line := range strings.Lines(text) {
 		line, _, _ = strings.Cut(line, "#")
-		if line = strings.TrimSpace(line); line == "" {
+		line = strings.TrimSpace(line)
+		if line == "" {
 			continue
 		}
 		m := seedLine.FindStringSubmatch(line)

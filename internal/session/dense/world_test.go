@@ -67,7 +67,8 @@ func run(p plan, o options) (failed *failure) {
 	defer func() {
 		if cause := recover(); cause != nil {
 			var isFailure bool
-			if failed, isFailure = cause.(*failure); !isFailure {
+			failed, isFailure = cause.(*failure)
+			if !isFailure {
 				failed = &failure{"nothing panics", fmt.Sprintf("%v\n%s", cause, debug.Stack())}
 			}
 		}

@@ -196,10 +196,12 @@ func TestShortRaceRunHasOneCluster(t *testing.T) {
 func TestOneQuickTestKeepsItsPackage(t *testing.T) {
 	t.Parallel()
 	var p testPackage
-	if p.addTests("func TestMain(m *testing.M) {}\nfunc TestSlow(t *testing.T) {\n\tt.Parallel()\n\tneed.Full(t)\n}\n"); !p.hasOnly(p.slow) {
+	p.addTests("func TestMain(m *testing.M) {}\nfunc TestSlow(t *testing.T) {\n\tt.Parallel()\n\tneed.Full(t)\n}\n")
+	if !p.hasOnly(p.slow) {
 		t.Error("a package with only a slow test is built")
 	}
-	if p.addTests("func TestQuick(t *testing.T) {\n\tcheck(t)\n\tneed.Full(t)\n}\n"); p.hasOnly(p.slow) {
+	p.addTests("func TestQuick(t *testing.T) {\n\tcheck(t)\n\tneed.Full(t)\n}\n")
+	if p.hasOnly(p.slow) {
 		t.Error("a package with a quick test is left out")
 	}
 }
