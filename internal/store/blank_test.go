@@ -7,6 +7,7 @@ import (
 	"math/bits"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -123,6 +124,12 @@ func TestCoreRewritesAFileForItsSpace(t *testing.T) {
 	}
 }
 
+// secretSector returns the number of a sector that has the secret of a value whole.
+func secretSector(file []byte, sector int) int {
+	hasSecret := func(content []byte) bool { return bytes.Contains(content, []byte("secret..")) }
+	return slices.IndexFunc(slices.Collect(slices.Chunk(file, sector)), hasSecret)
+}
+
 // A power cut lets only every other sector reach the disk. The next compaction ends the work, and the collector later
 // moves all live values around the blanks.
 func TestPowerCutWhileValuesAreBlanked(t *testing.T) {
@@ -142,7 +149,9 @@ func TestPowerCutWhileValuesAreBlanked(t *testing.T) {
 		c.stop()
 		torn, err := os.ReadFile(file)
 		noError(t, err)
-		for at := lost * sector; at < len(torn); at += 2 * sector {
+		// The order of the values in the file is random. In the first round a sector with a secret is among the lost ones.
+		secret := secretSector(before, sector)
+		for at := (secret + lost) % 2 * sector; at < len(torn); at += 2 * sector {
 			copy(torn[at:], before[at:min(at+sector, len(before))])
 		}
 		if bytes.Equal(torn, before) {
@@ -151,7 +160,9 @@ func TestPowerCutWhileValuesAreBlanked(t *testing.T) {
 		noError(t, errors.Join(os.WriteFile(file, torn, 0o600), os.WriteFile(indexFile, index, 0o600)))
 
 		c = openCompacted(t, dir, "", want, coreWith(10))
-		c.wantSecret(dir, true)
+		if lost == 0 {
+			c.wantSecret(dir, true)
+		}
 		noError(t, c.Compact(t.Context(), ofOwners{"ann"}, noRest))
 		c.wantSecret(dir, false)
 		noError(t, c.RewriteFile(1))
