@@ -15,6 +15,7 @@ type Proposal struct {
 	Arguments json.RawMessage `json:"arguments,omitempty"`
 	Question  json.RawMessage `json:"question,omitempty"`
 	Message   string          `json:"message,omitempty"` // the stored message that made the call; empty: the node finds it
+	Within    string          `json:"within,omitempty"`  // a duration such as "30m", after which the call does not run; empty: no deadline
 }
 
 // Verdict is a person's decision of an approval.
@@ -27,20 +28,32 @@ type Verdict struct {
 
 // Closing says how an approval has ended.
 type Closing struct {
-	State     string          `json:"state"`               // "ran", "refused" or "dropped"
+	State     string          `json:"state"`               // "ran", "unknown", "handed", "refused" or "dropped"
 	Arguments json.RawMessage `json:"arguments,omitempty"` // what was run
 	Message   string          `json:"message,omitempty"`   // that of the approval; empty: the latest approval of the call
 }
 
 // Approvals lists what was proposed in the session, who decided, and what was run, the oldest first.
 func (s *Session) Approvals(ctx context.Context) ([]session.Approval, error) {
-	var list struct{ Approvals []session.Approval }
-	err := s.get(ctx, "/approvals", &list)
-	return list.Approvals, err
+	all := []session.Approval{}
+	for query := ""; ; {
+		var page struct {
+			Approvals []session.Approval
+			Next      string
+		}
+		if err := s.get(ctx, "/approvals"+query, &page); err != nil {
+			return nil, err
+		}
+		all = append(all, page.Approvals...)
+		if page.Next == "" {
+			return all, nil
+		}
+		query = "?after=" + url.QueryEscape(page.Next)
+	}
 }
 
-// AskApproval asks for the approval of a tool call, and puts the session on the waiting list. If the call has an approval,
-// it returns that one.
+// AskApproval asks for the approval of a tool call, and puts the session on the waiting list. A repeated request returns the
+// approval. A request with another tool or other arguments gets the [Problem] approval_differs.
 func (s *Session) AskApproval(ctx context.Context, call string, p Proposal) (session.Approval, error) {
 	return s.recordApproval(ctx, http.MethodPut, call, "/approval", p)
 }
@@ -54,6 +67,12 @@ func (s *Session) Decide(ctx context.Context, call string, v Verdict) (session.A
 // CloseApproval stores the outcome of an approval. The session waits until each of its approvals has one.
 func (s *Session) CloseApproval(ctx context.Context, call string, c Closing) (session.Approval, error) {
 	return s.recordApproval(ctx, http.MethodPost, call, "/outcome", c)
+}
+
+// FailApproval says why a decision cannot be carried out. The approval stays open, and the session is listed as failed.
+// message is that of the approval; with "" it is the latest approval of the call.
+func (s *Session) FailApproval(ctx context.Context, call, message, reason string) (session.Approval, error) {
+	return s.recordApproval(ctx, http.MethodPost, call, "/failure", map[string]string{"message": message, "reason": reason})
 }
 
 func (s *Session) recordApproval(ctx context.Context, method, call, rest string, body any) (a session.Approval, _ error) {

@@ -13,11 +13,12 @@ import (
 
 // ModelPage is the end of a conversation in the form that a model's API takes.
 type ModelPage struct {
-	Messages json.RawMessage    `json:"messages"`  // a list; the API takes it as it is
-	System   json.RawMessage    `json:"system"`    // the instructions, where the API has them apart
-	LastRole string             `json:"last_role"` // "assistant": there is nothing to answer
-	Open     []session.OpenCall `json:"open"`      // tool calls to run before the model is asked
-	Tokens   int                `json:"tokens"`    // a guess, rather high
+	Messages json.RawMessage    `json:"messages"`       // a list; the API takes it as it is
+	System   json.RawMessage    `json:"system"`         // the instructions, where the API has them apart
+	LastRole string             `json:"last_role"`      // "assistant": there is nothing to answer
+	Open     []session.OpenCall `json:"open"`           // tool calls to run before the model is asked
+	Held     []session.OpenCall `json:"held,omitempty"` // tool calls that an approval keeps from running
+	Tokens   int                `json:"tokens"`         // a guess, rather high
 
 	// MissingFiles hold large values that the node lacks. A text that says so stands for each value.
 	MissingFiles []string `json:"missing_files,omitempty"`

@@ -34,7 +34,8 @@ type WaitingSession struct {
 	Since   time.Time         `json:"since"`
 	Labels  map[string]string `json:"labels"`
 
-	Approvals []session.Approval `json:"approvals,omitempty"` // those without an outcome
+	Approvals     []session.Approval `json:"approvals,omitempty"`      // those without an outcome
+	MoreApprovals bool               `json:"more_approvals,omitempty"` // the page had no room for all; see [Session.Approvals]
 }
 
 // WaitingSessions lists the sessions that wait for a person, oldest first, in all spaces that the token may read.

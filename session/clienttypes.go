@@ -21,15 +21,78 @@ import (
 //		Arguments     json.RawMessage `json:"arguments,omitempty" doc:"as proposed"`
 //		Question      json.RawMessage `json:"question,omitempty"`
 //		AskedAt       time.Time       `json:"asked_at"`
+//		Deadline      time.Time       `json:"deadline,omitzero" doc:"from then on the call is neither decided nor granted"`
 //		Status        string          `json:"status" enum:"waiting,decided,closed"`
 //		Decision      *Decision       `json:"decision,omitempty" doc:"the one that counts: a refusal before all others, else the earliest"`
 //		Decisions     []*Decision     `json:"decisions" doc:"the earliest first; several if sites decided without knowing of each other"`
-//		Outcome       *Outcome        `json:"outcome,omitempty" doc:"a run before all others, else the earliest"`
+//		Granted       *Note           `json:"granted,omitempty" doc:"the first claim of the call that a node has granted under this approval"`
+//		Failure       *Note           `json:"failure,omitempty" doc:"why the program cannot carry out the decision; a later grant removes it"`
+//		Outcome       *Outcome        `json:"outcome,omitempty" doc:"ran before unknown before handed before the others, else the earliest"`
 //		OtherOutcomes []*Outcome      `json:"other_outcomes,omitempty" doc:"those that differ from outcome"`
 //		Redacted      bool            `json:"redacted,omitempty" doc:"a redaction of the message has removed arguments, question and reasons, and has closed the approval"`
 //
 //		// Has unexported fields.
 //	}
+//
+//	func (a *Approval) AskedAtNode() string
+//	    AskedAtNode returns the node that stored the request.
+//
+//	func (a *Approval) CheckArguments(tool string, arguments []byte) error
+//	    CheckArguments returns session.ErrOtherProposal unless the approval covers a
+//	    call of this tool with these arguments. An empty tool and nil arguments are
+//	    not compared.
+//
+//	func (a *Approval) CheckRepeat(tool string, d *Details) error
+//	    CheckRepeat returns session.ErrOtherProposal unless a request asks what
+//	    the approval has asked. The question about a tool call may be worded anew.
+//	    A redaction leaves only the tool to compare.
+//
+//	func (a *Approval) CheckRun(now time.Time) error
+//	    CheckRun returns nil if the approval lets its call run now.
+//	    Otherwise it returns session.ErrCallRefused, session.ErrApprovalEnded or
+//	    session.ErrApprovalWaits. Every claim and every list of open calls follows
+//	    this rule.
+//
+//	func (a *Approval) DecidedArguments() json.RawMessage
+//	    DecidedArguments returns the arguments with which the call may run: those of
+//	    a change, or else those that staff saw. It returns nil if the approval has
+//	    none.
+//
+//	func (a *Approval) ExpireAt(now time.Time)
+//	    ExpireAt shows the approval as expired if it is so at this time. A node
+//	    stores that outcome a moment later.
+//
+//	func (a *Approval) ExpiresAt() time.Time
+//	    ExpiresAt returns when the approval will close by itself, or the zero time.
+//	    A granted call may be running, so its approval waits for the executor's
+//	    outcome.
+//
+//	func (a *Approval) Expiry() session.RecordApproval
+//	    Expiry returns the action that stores the outcome of an approval whose time
+//	    is over.
+//
+//	func (a *Approval) GrantedKey() string
+//	    GrantedKey returns the key of the first claim that was granted under the
+//	    approval, or "".
+//
+//	func (a *Approval) IsAbout(tool string, arguments []byte) bool
+//	    IsAbout reports whether a call of a tool has the proposed or the decided
+//	    arguments of the approval.
+//
+//	func (a *Approval) IsRefused() bool
+//	    IsRefused reports whether a person has refused the call.
+//
+//	func (a *Approval) Size() int
+//	    Size returns the memory of the approval with its large values.
+//
+//	func (a *Approval) TakesNote(step session.ApprovalStep, reason []byte) (bool, error)
+//	    TakesNote reports whether a note adds to the record. It returns an error if
+//	    the record has no room for the note.
+//
+//	func (a *Approval) TakesOutcome(state session.ApprovalStep) bool
+//	    TakesOutcome reports whether an outcome in this state adds to
+//	    the record: it is the first one that is stored, or it has more
+//	    session.ApprovalStep.Evidence.
 //
 //	func (a *Approval) Texts() []*json.RawMessage
 //	    Texts returns the JSON that clients wrote into the approval. It may refer to
@@ -208,6 +271,17 @@ type Document = engine.Document
 //	    UnmarshalJSON reads what MarshalJSON gives.
 type Message = engine.Message
 
+// Note is a step that neither decides nor closes an Approval.
+//
+//	type Note struct {
+//		Reason json.RawMessage `json:"reason,omitempty" doc:"of a failure: a string that says what to change"`
+//		At     time.Time       `json:"at"`
+//		Node   string          `json:"node"`
+//
+//		// Has unexported fields.
+//	}
+type Note = approvals.Note
+
 // OpenCall is a tool call without a result at the end of the conversation.
 // It is running or should be run now.
 //
@@ -216,7 +290,7 @@ type Message = engine.Message
 //		Name      string          `json:"name"`
 //		Arguments json.RawMessage `json:"arguments"` // an object
 //		Message   string          `json:"message"`   // that made the call
-//		Status    string          `json:"status"`    // ToolOpen or ToolClaimed
+//		Status    string          `json:"status"`    // open or claimed; of a held call: waiting, refused or ended
 //		By        string          `json:"by,omitempty"`
 //	}
 type OpenCall = engine.OpenCall
@@ -224,7 +298,7 @@ type OpenCall = engine.OpenCall
 // Outcome says how an Approval ended.
 //
 //	type Outcome struct {
-//		State     string          `json:"state" enum:"ran,refused,dropped"`
+//		State     string          `json:"state" enum:"ran,unknown,handed,refused,dropped,expired"`
 //		Arguments json.RawMessage `json:"arguments,omitempty" doc:"what was run"`
 //		At        time.Time       `json:"at,omitzero" doc:"absent if a redaction has dropped the approval"`
 //		Node      string          `json:"node,omitempty"`
@@ -306,6 +380,8 @@ type TextConflict = engine.TextConflict
 //		Result  json.RawMessage `json:"result,omitempty"`
 //		Failed  bool            `json:"failed,omitempty"`
 //		Message string          `json:"message,omitempty"` // that has the result, if it was not completed here
+//		// Arguments are those that staff have decided. The answer to a claim has them if the call has an approval.
+//		Arguments json.RawMessage `json:"arguments,omitempty"`
 //	}
 //
 //	func (t *Tool) CheckClaim(do *session.ClaimTool) (found bool, err error)

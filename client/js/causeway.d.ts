@@ -195,6 +195,8 @@ export interface Tool {
   claim?: { id: string; by: string; decided: "core" | "local"; [more: string]: unknown };
   result?: Json;
   failed?: boolean;
+  /** Of a call with an approval: run it only with these. */
+  arguments?: Json;
   [more: string]: unknown;
 }
 
@@ -207,6 +209,9 @@ export interface OpenCall {
   status: "open" | "claimed";
   by?: string;
 }
+
+/** A tool call that an approval keeps from running. */
+export interface HeldCall extends Omit<OpenCall, "status"> { status: "waiting" | "refused" | "ended" }
 
 export interface Change {
   type: string;
@@ -506,7 +511,7 @@ export class Session {
   /** The end of the conversation as the API of a model takes it; open lists the tool calls that are to be run first. */
   forModel(api: "openai" | "responses" | "anthropic" | "gemini" | "interactions", query?: Record<string, string | number | boolean>,
     options?: CallOptions): Promise<{
-    messages: any[]; system?: any; last_role?: "user" | "assistant" | "tool"; open?: OpenCall[]; tokens?: number; next?: string;
+    messages: any[]; system?: any; last_role?: "user" | "assistant" | "tool"; open?: OpenCall[]; held?: HeldCall[]; tokens?: number; next?: string;
     missing_files?: string[];
   }>;
 
@@ -556,20 +561,27 @@ export class Session {
    * "done", result has what came of it. Else carry it out, and complete it. A node that cannot rule out a second executor
    * refuses with no_arbiter. With fallback true it grants the claim instead, and with false only the core decides.
    */
-  claim(call: string, body?: { by?: string; tool?: string; arguments?: Json; over?: string; fallback?: boolean },
+  claim(call: string, body?: { by?: string; tool?: string; arguments?: Json; over?: string; fallback?: boolean;
+    approval?: { call: string; message?: string }; decides?: boolean },
     options?: CallOptions): Promise<Tool>;
   /** Stores what came of a claimed call; waits for a node like every write. */
   complete(tool: Tool, result: Json, failed?: boolean, options?: WriteOptions): Promise<Tool>;
 
   /** The session's approvals, the oldest first. With open, only those without an outcome. */
   approvals(options?: CallOptions & { open?: boolean }): Promise<Approval[]>;
-  /** Puts a tool call or a question on the waiting list. message is the id of the calling message. A repeat changes nothing. */
-  askApproval(call: string, body: { tool?: string; arguments?: Json; message?: string; question?: Json }, options?: CallOptions): Promise<Approval>;
+  /**
+   * Puts a tool call or a question on the waiting list. message is the id of the calling message. A repeat changes nothing.
+   * After `within` ms the call is neither decided nor granted.
+   */
+  askApproval(call: string, body: { tool?: string; arguments?: Json; message?: string; question?: Json; within?: number },
+    options?: CallOptions): Promise<Approval>;
+  /** Says why a decision cannot be carried out. The approval stays open, and the session is listed as failed. */
+  failApproval(call: string, reason: string, details?: { message?: string }, options?: CallOptions): Promise<Approval>;
   /** Stores a decision; the verdict "change" needs arguments. It throws `already_decided` if the node knows another decision. */
   decide(call: string, verdict: Decision["verdict"], details?: { arguments?: Json; reason?: string; message?: string },
     options?: CallOptions): Promise<Approval>;
   /** Stores how an approval ended, and the arguments that were run. */
-  closeApproval(call: string, state: Outcome["state"], details?: { arguments?: Json; message?: string }, options?: CallOptions): Promise<Approval>;
+  closeApproval(call: string, state: Exclude<Outcome["state"], "expired">, details?: { arguments?: Json; message?: string }, options?: CallOptions): Promise<Approval>;
 
   /** Says something to whoever follows the session now. It comes back to this client too. */
   signal(body: { kind: string; from?: string; data?: Json; ttl?: string; ended?: boolean }
@@ -608,6 +620,8 @@ export interface WaitingSession {
   labels: Record<string, string>;
   /** Those without an outcome. */
   approvals?: Approval[];
+  /** The page had no room for all of them. */
+  more_approvals?: boolean;
 }
 
 /** A tool call or a question that a person has to decide. */
@@ -620,11 +634,17 @@ export interface Approval {
   arguments?: Json;
   question?: Json;
   asked_at: string;
+  /** From then on the call is neither decided nor granted. */
+  deadline?: string;
   status: "waiting" | "decided" | "closed";
   /** The one that counts: a refusal before all others, else the earliest. */
   decision?: Decision;
   /** Several if sites decided without knowing of each other. */
   decisions: Decision[];
+  /** The first claim of the call that a node has granted. */
+  granted?: { at: string; node: string };
+  /** Why the program cannot carry out the decision. */
+  failure?: { reason?: string; at: string; node: string };
   outcome?: Outcome;
   other_outcomes?: Outcome[];
   redacted?: boolean;
@@ -641,7 +661,7 @@ export interface Decision {
   node: string;
 }
 
-export interface Outcome { state: "ran" | "refused" | "dropped"; arguments?: Json; at?: string; node?: string }
+export interface Outcome { state: "ran" | "unknown" | "handed" | "refused" | "dropped" | "expired"; arguments?: Json; at?: string; node?: string }
 
 /** A question that the agents have given up. */
 export interface Unanswered {

@@ -5,7 +5,11 @@
 var ACTIONS = {
   actor_not_allowed: "give_up",
   already_decided: "give_up",
+  approval_differs: "give_up",
+  approval_ended: "give_up",
   approval_not_found: "ask_others",
+  approval_refused: "give_up",
+  approval_waits: "give_up",
   bad_header: "give_up",
   bad_name: "give_up",
   bad_query: "give_up",
@@ -111,7 +115,11 @@ var BY_STATUS = {
 var BLAMES_WRITE = /* @__PURE__ */ new Set([
   "actor_not_allowed",
   "already_decided",
+  "approval_differs",
+  "approval_ended",
   "approval_not_found",
+  "approval_refused",
+  "approval_waits",
   "bad_header",
   "bad_name",
   "bad_query",
@@ -1857,14 +1865,23 @@ var Session = class {
     return this.#write("complete", "POST", this.#path("tools", tool.key, "complete"), { claim: tool.claim?.id, result, failed }, options);
   }
   async approvals({ open = false, ...options } = {}) {
-    return (await this.#client.call("GET", this.#path("approvals") + (open ? "?open=true" : ""), options)).approvals;
+    const all = [], query = new URLSearchParams(open ? { open: "true" } : {});
+    for (; ; ) {
+      const page = await this.#client.call("GET", this.#path("approvals") + (query.size ? `?${query}` : ""), options);
+      all.push(...page.approvals);
+      if (!page.next) return all;
+      query.set("after", page.next);
+    }
   }
   // A node stores each step of an approval once, so these calls can be repeated without a key.
   #step(method, call, step, body, options) {
     return this.#client.call(method, this.#path("tools", call, step), { body, retries: true, ...options });
   }
-  askApproval(call, body, options) {
-    return this.#step("PUT", call, "approval", body, options);
+  askApproval(call, { within, ...body }, options) {
+    return this.#step("PUT", call, "approval", { ...body, within: within === void 0 ? void 0 : `${within}ms` }, options);
+  }
+  failApproval(call, reason, details = {}, options) {
+    return this.#step("POST", call, "failure", { ...details, reason }, options);
   }
   decide(call, verdict, details = {}, options) {
     return this.#step("POST", call, "decision", { ...details, verdict }, options);

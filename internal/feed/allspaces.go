@@ -25,7 +25,8 @@ type AllSpaces struct {
 	Sink Sink
 	Log  *slog.Logger
 
-	SkipCheckpoints bool // see [withoutCheckpoints]
+	SkipCheckpoints bool   // see [withoutCheckpoints]
+	Console         string // see [Feed.Console]
 
 	pause time.Duration // replaces every pause in tests
 }

@@ -25,6 +25,8 @@ type chain struct {
 	api  *client.Client // with the feed's token
 	hook string
 
+	console string // see [feed.Feed.Console]
+
 	mu     sync.Mutex // guards what follows
 	got    []gotChange
 	reads  []string // the paths of the feed's calls for changes
@@ -34,6 +36,9 @@ type chain struct {
 
 type gotChange struct {
 	ID, Space, Type string
+	Link            string
+	Waits           bool
+	Reasons         []string
 	Context         json.RawMessage
 	Message         struct{ Content any }
 }
@@ -91,7 +96,7 @@ func (c *chain) Write(line []byte) (int, error) {
 
 // start runs the feed. It has no work to do at its end, so stop leaves what a kill would leave.
 func (c *chain) start(api feed.API) (stop func()) {
-	f := feed.AllSpaces{API: api, Name: "crm", Sink: sinkAt(c.t, c.hook, feed.Options{}), Log: slog.New(slog.NewTextHandler(c, nil)), SkipCheckpoints: true}
+	f := feed.AllSpaces{API: api, Name: "crm", Sink: sinkAt(c.t, c.hook, feed.Options{}), Log: slog.New(slog.NewTextHandler(c, nil)), SkipCheckpoints: true, Console: c.console}
 	f.Hurry()
 	ctx, cancel := context.WithCancel(c.t.Context())
 	var running sync.WaitGroup

@@ -21,17 +21,21 @@ type Change struct {
 	op, kind string
 	version  string   // the position after this change
 	awaited  *awaited // nil unless the change has placeholders
+
+	marksWaiting bool          // the change sets or removes a waiting label
+	announces    *announcement // nil unless this is a [notice]
 }
 
 // readChange prepares a change from the API for the sinks.
 func readChange(space string, raw []byte) (Change, error) {
 	var c struct {
-		Type    string    `json:"type"`
-		Session string    `json:"session"`
-		Op      string    `json:"op"`
-		Version string    `json:"version"`
-		At      time.Time `json:"at"`
-		Missing []string  `json:"missing_files"`
+		Type    string                     `json:"type"`
+		Session string                     `json:"session"`
+		Op      string                     `json:"op"`
+		Version string                     `json:"version"`
+		At      time.Time                  `json:"at"`
+		Missing []string                   `json:"missing_files"`
+		Labels  map[string]json.RawMessage `json:"labels"`
 	}
 	if err := json.Unmarshal(raw, &c); err != nil {
 		return Change{}, fmt.Errorf("read a change: %w", err)
@@ -51,7 +55,7 @@ func readChange(space string, raw []byte) (Change, error) {
 	}
 	// The two objects are joined as text, so that the API's fields stay byte for byte as they are.
 	joined := slices.Concat(added[:len(added)-1], []byte(","), bytes.TrimSpace(raw)[1:])
-	change := Change{ID: id, Session: c.Session, JSON: joined, op: c.Op, kind: c.Type, version: c.Version}
+	change := Change{ID: id, Session: c.Session, JSON: joined, op: c.Op, kind: c.Type, version: c.Version, marksWaiting: hasWaitingLabel(c.Labels)}
 	if len(c.Missing) > 0 {
 		if change.awaited, err = awaitedOf(raw); err != nil {
 			return Change{}, fmt.Errorf("read a change: %w", err)

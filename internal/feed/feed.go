@@ -48,6 +48,9 @@ type Feed struct {
 
 	SkipCheckpoints bool // see [withoutCheckpoints]
 
+	// Console is the address at which staff open the console. If it is set, the feed sends only a [notice] of each wait.
+	Console string
+
 	// Address is that of the sink. Unless Named is set, the feed [DefaultName] refuses the position of another address.
 	Address string
 	Named   bool // the user gave the name
@@ -59,6 +62,9 @@ type Feed struct {
 	since          string // the position
 	moved          bool   // the stored position is older
 	awaitedChanged bool   // the stored list of awaited changes is older
+
+	announced      map[string]announcement  // the sessions of which the receiver knows that they wait
+	newlyAnnounced map[string]*announcement // what the stored position lacks of those, as a merge patch
 
 	tries    retries
 	receiver string          // the hash of Address, for the feed [DefaultName]
@@ -95,6 +101,9 @@ func (f *Feed) Run(ctx context.Context) error {
 // advance passes on one page of changes, and the values that have arrived. It reports whether the space may have more changes.
 func (f *Feed) advance(ctx context.Context) (more bool, err error) {
 	list, next, more, err := f.page(ctx)
+	if err == nil && f.Console != "" {
+		list, err = f.noticesOf(ctx, list)
+	}
 	if err != nil {
 		return false, err
 	}
@@ -125,6 +134,7 @@ func (f *Feed) deliver(ctx context.Context, list []Change, end string) error {
 			position = list[n-1].version
 		}
 		f.await(list[:n])
+		f.noteAnnounced(list[:n])
 		if err := f.moveTo(ctx, position); err != nil {
 			return err
 		}

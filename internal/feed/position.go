@@ -29,10 +29,11 @@ type positionSession struct {
 
 // position is the context of a [positionSession].
 type position struct {
-	Began    string     `json:"began,omitempty"`
-	Since    string     `json:"since,omitempty"`
-	Awaited  []*awaited `json:"awaited,omitempty"`
-	Receiver string     `json:"receiver,omitempty"`
+	Began     string                  `json:"began,omitempty"`
+	Since     string                  `json:"since,omitempty"`
+	Awaited   []*awaited              `json:"awaited,omitempty"`
+	Receiver  string                  `json:"receiver,omitempty"`
+	Announced map[string]announcement `json:"announced,omitempty"`
 }
 
 // positionSessionName returns the space and the name of the session that holds the feed's position.
@@ -60,6 +61,7 @@ func (f *Feed) loadPosition(ctx context.Context) error {
 		return err
 	}
 	f.since, f.awaited, f.noted = at.Context.Since, at.Context.Awaited, at.Updated
+	f.announced, f.newlyAnnounced = at.Context.Announced, nil
 	if f.since != "" && f.receiver != "" && f.receiver != at.Context.Receiver {
 		return f.storePosition(ctx)
 	}
@@ -86,7 +88,7 @@ func (f *Feed) firstPosition(ctx context.Context) (position, error) {
 			return position{}, err
 		}
 		if found && own.Labels["kind"] == changefeed.Kind && own.Context.Since != "" {
-			return position{Since: own.Context.Since, Awaited: withoutNames(own.Context.Awaited)}, nil
+			return position{Since: own.Context.Since, Awaited: withoutNames(own.Context.Awaited), Announced: own.Context.Announced}, nil
 		}
 	}
 	if f.late {
@@ -163,11 +165,14 @@ func (f *Feed) storePosition(ctx context.Context) error {
 			patch["awaited"] = withoutNames(f.awaited)
 		}
 	}
+	if f.newlyAnnounced != nil {
+		patch["announced"] = f.newlyAnnounced
+	}
 	space, name := f.positionSessionName()
 	if err := f.patchSession(ctx, space, name, patch); err != nil {
 		return fmt.Errorf("note how far the feed came: %w", err)
 	}
-	f.moved, f.awaitedChanged, f.noted = false, false, time.Now()
+	f.moved, f.awaitedChanged, f.newlyAnnounced, f.noted = false, false, nil, time.Now()
 	return nil
 }
 

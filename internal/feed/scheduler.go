@@ -54,7 +54,7 @@ type turnResult struct {
 func (s *scheduler) add(space string) *spaceFeed {
 	f := &spaceFeed{changed: true,
 		API: s.API, Space: space, Name: s.Name, Sink: s.sink, Log: s.Log.With(slog.String("space", space)), SkipCheckpoints: s.SkipCheckpoints,
-		shared: true, late: s.registration.Begun, pause: s.pause}
+		Console: s.Console, shared: true, late: s.registration.Begun, pause: s.pause}
 	s.spaces[space] = f
 	return f
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"sync/atomic"
 
+	"github.com/causeway-sync/causeway/internal/node/clock"
 	"github.com/causeway-sync/causeway/internal/node/filekeeper"
 	"github.com/causeway-sync/causeway/internal/node/largevalue"
 	"github.com/causeway-sync/causeway/internal/service"
@@ -17,6 +18,7 @@ type approvalLister struct {
 	reads   *storeReads
 	files   *filekeeper.Keeper
 	overdue *overdueSessions
+	clock   *clock.Clock
 	node    interface {
 		carried(space string) error
 		readable(space, id string) error
@@ -27,21 +29,25 @@ type approvalLister struct {
 }
 
 // Approvals implements [service.Service].
-func (a *approvalLister) Approvals(ctx context.Context, space, id string, open bool) (list []approvals.Approval, err error) {
+func (a *approvalLister) Approvals(ctx context.Context, space, id string, q approvals.Query) (page approvals.Page, err error) {
 	if err := a.node.readable(space, id); err != nil {
-		return nil, err
+		return page, err
 	}
+	q.Now = a.clock.Wall()
 	err = largevalue.Read(ctx, a.files, space, func(x *largevalue.Reader) error {
 		err := a.reads.look(func(r session.Reader) (err error) {
-			list, err = approvals.List(r, space, id, open)
+			page, err = approvals.List(r, space, id, q)
 			return err
 		})
 		if err != nil {
 			return err
 		}
-		return x.Approvals(id, list)
+		if q.Allowance != nil {
+			x.Unreserved()
+		}
+		return x.Approvals(id, page.Approvals)
 	})
-	return list, err
+	return page, err
 }
 
 // expandApprovals puts the large values into the approvals of a waiting list. A placeholder stands for a value whose file is

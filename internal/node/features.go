@@ -12,5 +12,6 @@ func (n *Node) connectFeatures() {
 	n.labelSearch = labelSearch{role: n.role, reads: reads, node: n}
 	n.exportLister = exportLister{reads: reads, labels: &n.labelSearch, away: &n.awayNodes, node: n}
 	n.erasureReporter = erasureReporter{name: n.cfg.Name, role: n.role, reads: reads, node: n}
-	n.approvalLister = approvalLister{reads: reads, files: n.files, overdue: &n.overdue, node: n}
+	n.approvalLister = approvalLister{reads: reads, files: n.files, overdue: &n.overdue, clock: n.clock, node: n}
+	n.deadlines = approvalDeadlines{name: n.cfg.Name, closesAll: !isLinkedEdge(n.role), reads: reads, node: n}
 }

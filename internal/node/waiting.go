@@ -12,6 +12,7 @@ import (
 // Waiting implements [service.Service].
 func (a *approvalLister) Waiting(ctx context.Context, q waiting.Query) (page waiting.Page, err error) {
 	q.Spaces = slices.DeleteFunc(slices.Clone(q.Spaces), func(space string) bool { return a.node.carried(space) != nil })
+	q.Now = a.clock.Wall()
 	behind, set := slices.ContainsFunc(q.Spaces, a.node.Behind), a.reads.ahead.Load() // first, as in show
 	ahead := map[string][]string{}
 	for _, one := range set.All() {

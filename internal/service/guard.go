@@ -203,11 +203,11 @@ func (g *Guard) Tool(ctx context.Context, space, id string, do session.ClaimTool
 }
 
 // Approvals is [Service.Approvals].
-func (g *Guard) Approvals(ctx context.Context, space, id string, open bool) ([]approvals.Approval, error) {
+func (g *Guard) Approvals(ctx context.Context, space, id string, q approvals.Query) (approvals.Page, error) {
 	if err := Check(ctx, Read{space, id}); err != nil {
-		return nil, err
+		return approvals.Page{}, err
 	}
-	return g.node.Approvals(ctx, space, id, open)
+	return g.node.Approvals(ctx, space, id, q)
 }
 
 // Changes is [Service.Changes].

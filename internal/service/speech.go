@@ -36,6 +36,9 @@ func maySpeak(who *token.Claims, cmd *session.Command) error {
 		if err := maySay(who, modelapi.Tool, "claim of a call"); err != nil {
 			return err
 		}
+		if err := maySay(who, modelapi.Assistant, "decides"); do.Decides && err != nil {
+			return err
+		}
 		return mayBe(who, do.By, "by")
 	case session.CompleteTool:
 		return maySay(who, modelapi.Tool, "result of a call")

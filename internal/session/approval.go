@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 	"unicode/utf8"
 
 	"github.com/causeway-sync/causeway/vclock"
@@ -14,37 +15,54 @@ import (
 // ApprovalStep is one step in the record of an approval; see package approvals. The values are stored.
 type ApprovalStep string
 
-// The steps: the request, the three verdicts of a decision, and the three states of an outcome.
+// The steps: the request, the verdicts of a decision, the notes, and the states of an outcome.
 const (
-	StepAsk     ApprovalStep = "ask"
+	StepAsk ApprovalStep = "ask"
+
 	StepApprove ApprovalStep = "approve"
 	StepChange  ApprovalStep = "change"
 	StepRefuse  ApprovalStep = "refuse"
+
+	StepGrant   ApprovalStep = "grant"   // a node has granted a claim of the call
+	StepFailure ApprovalStep = "failure" // the program cannot carry out the decision, and the approval stays open
+
 	StepRan     ApprovalStep = "ran"
+	StepUnknown ApprovalStep = "unknown" // the run was interrupted
+	StepHanded  ApprovalStep = "handed"  // the program got the decision, and nobody saw what it did
 	StepRefused ApprovalStep = "refused"
 	StepDropped ApprovalStep = "dropped"
+	StepExpired ApprovalStep = "expired" // the deadline has passed, or the session has expired
 )
 
 // Decides reports whether the step is the verdict of a decision.
 func (s ApprovalStep) Decides() bool { return s == StepApprove || s == StepChange || s == StepRefuse }
 
 // Closes reports whether the step is the state of an outcome.
-func (s ApprovalStep) Closes() bool { return s == StepRan || s == StepRefused || s == StepDropped }
+func (s ApprovalStep) Closes() bool {
+	return s.Evidence() > 0 || s == StepRefused || s == StepDropped || s == StepExpired
+}
+
+// Evidence ranks the states of an outcome by how much they say that the tool has run. Of several outcomes, one with
+// the most evidence counts, so that no site's "not run" hides a run at another site.
+func (s ApprovalStep) Evidence() int {
+	return 1 + slices.Index([]ApprovalStep{StepHanded, StepUnknown, StepRan}, s)
+}
 
 // ApprovalCallPrefix comes before the call's id in the [Claim] of a step. So a node that knows no approvals never takes
 // that claim for one of the call itself.
 const ApprovalCallPrefix = "approval:"
 
-// MaxApprovalBytes bounds [RecordApproval.Details]. It leaves room for the [AskerMember].
-const MaxApprovalBytes = MaxMessageBytes - 128
+// MaxApprovalBytes bounds [RecordApproval.Details]. It leaves room for the [AskerMember] and the deadline.
+const MaxApprovalBytes = MaxMessageBytes - 192
 
 // RecordApproval adds a step to the approval of a tool call. It writes nothing if the approval has that step.
 type RecordApproval struct {
 	Step    ApprovalStep
 	Call    string
-	Message string // that made the call; empty: the node finds it
-	Tool    string // with StepAsk
-	Details []byte // a JSON object with the arguments, the question and the reason, as far as the step has them
+	Message string        // that made the call; empty: the node finds it
+	Tool    string        // with StepAsk; with StepGrant, the key that was claimed
+	Within  time.Duration // with StepAsk: the time until the deadline; 0: none
+	Details []byte        // a JSON object with the arguments, the question and the reason, as far as the step has them
 }
 
 func (RecordApproval) isAction() {}
@@ -52,7 +70,7 @@ func (RecordApproval) isAction() {}
 func (do *RecordApproval) check() error {
 	const maxCall = MaxToolBytes - len(ApprovalCallPrefix)
 	switch {
-	case do.Step != StepAsk && !do.Step.Decides() && !do.Step.Closes():
+	case do.Step != StepAsk && do.Step != StepFailure && !do.Step.Decides() && !do.Step.Closes():
 		return fmt.Errorf("step %.40q of an approval: %w", do.Step, ErrInvalid)
 	case do.Call == "" || !utf8.ValidString(do.Call) || !utf8.ValidString(do.Tool):
 		return fmt.Errorf("call is empty, or call or tool is not UTF-8: %w", ErrInvalid)
@@ -87,7 +105,7 @@ func IsApprovalKey(key string) bool {
 }
 
 // HasOpenRequest reports whether the ledger of an [ApprovalKey] has a request that is not followed by two whole steps, of which
-// the second can only be an outcome. The session has a [RecAsking] record for each such ledger.
+// the second can only be an outcome: no step follows a note. The session has a [RecAsking] record for each such ledger.
 func (l Ledger) HasOpenRequest() bool {
 	closed := map[vclock.Dot]bool{}
 	for _, c := range l {

@@ -2,6 +2,7 @@ package session
 
 import (
 	"encoding/json"
+	"time"
 
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 )
@@ -36,6 +37,8 @@ type Query struct {
 	For    string // with Model: the API whose format to use; see [modelview.Page]
 	// Files supplies the files to embed in messages of that format. If it is nil, messages only name their files.
 	Files modelapi.Files
+	// Now, with Model, is the time at which the deadlines of approvals are judged.
+	Now time.Time
 	// Allowance bounds the memory of the page; it may be nil.
 	Allowance *Allowance
 	// Unsaved, with Model, are messages that end the page although they are not stored. Each needs an id. A second result of a
@@ -84,7 +87,8 @@ type ModelPage struct {
 	Next   string // the Before of the next page; empty at the beginning of the session
 	Last   string // role of the last message other than a system message, or empty
 	Open   []OpenCall
-	Left   int // instructions that did not fit
+	Held   []OpenCall // calls without a result that an approval keeps from running
+	Left   int        // instructions that did not fit
 	// KeptIDs names the messages in Wire if earlier ones may be missing. Otherwise it is nil.
 	KeptIDs []string
 	// Needed are the tokens of the question's text, and of the messages that stay whatever [Query].Tokens is.
@@ -108,7 +112,7 @@ type OpenCall struct {
 	Name      string          `json:"name"`
 	Arguments json.RawMessage `json:"arguments"` // an object
 	Message   string          `json:"message"`   // that made the call
-	Status    string          `json:"status"`    // ToolOpen or ToolClaimed
+	Status    string          `json:"status"`    // open or claimed; of a held call: waiting, refused or ended
 	By        string          `json:"by,omitempty"`
 }
 

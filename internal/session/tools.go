@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"encoding/binary"
 	"encoding/hex"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -160,6 +161,52 @@ type ClaimTool struct {
 	// Without the core, a node decides only the claims that no other node can decide. With CoreOnly it decides none,
 	// and with Fallback it decides all.
 	CoreOnly, Fallback bool
+
+	// Approval names the approval under which the call runs, if the node cannot find it by the call.
+	Approval ApprovalName
+	// Decides says that the caller's program decides the call by itself, so an approval that waits does not hold it up.
+	Decides bool
+}
+
+// ApprovalName names an approval as its record does. Without Message it names the latest approval of Call.
+type ApprovalName struct {
+	Call    string `json:"call"`
+	Message string `json:"message,omitempty"`
+}
+
+// The clients claim these tools by arguments, for purposes of their own.
+const (
+	// AnswerTool is claimed by the clients' serve to take a question. It is no call, and has no approval.
+	AnswerTool = "causeway.answer"
+	// TaskTool is claimed by the MCP server for a task that a model names. The name may be the id of a call.
+	TaskTool = "task"
+	// FrameworkTool is claimed by the adapters for a call of a framework; see [FrameworkCall].
+	FrameworkTool = "langgraph.call"
+)
+
+// FrameworkCall is the arguments of a claim of [FrameworkTool]. They name the calling message, which need not be stored.
+// The key of the claim is a digest of the arguments, so all claims of that key name the same message.
+type FrameworkCall struct {
+	ID      string `json:"call"`
+	Message string `json:"of"`
+}
+
+// FrameworkCall returns the call that a claim of [FrameworkTool] names. ok is false for any other claim, and if the
+// calling message has no id.
+func (do *ClaimTool) FrameworkCall() (call FrameworkCall, ok bool) {
+	ok = do.Tool == FrameworkTool && json.Unmarshal(do.Arguments, &call) == nil
+	return call, ok && call.ID != "" && call.Message != "" && max(len(call.ID), len(call.Message)) <= MaxToolBytes
+}
+
+// Task returns the name of the task that a claim of [TaskTool] is for, or "".
+func (do *ClaimTool) Task() string {
+	var arguments struct {
+		Task string `json:"task"`
+	}
+	if do.Tool != TaskTool || json.Unmarshal(do.Arguments, &arguments) != nil {
+		return ""
+	}
+	return arguments.Task
 }
 
 // CompleteTool stores the outcome of a claim.
@@ -184,6 +231,8 @@ func (do *ClaimTool) check() error {
 		return fmt.Errorf("neither call nor tool is named, or not in UTF-8: %w", ErrInvalid)
 	case len(do.Arguments) > MaxMessageBytes:
 		return &LimitError{Err: ErrTooBig, What: "arguments", Got: len(do.Arguments), Max: MaxMessageBytes}
+	case len(do.Approval.Call) > MaxToolBytes || do.Approval.Message != "" && !ValidName(do.Approval.Message):
+		return fmt.Errorf("approval: %w", ErrInvalid)
 	case do.Over != nil && validDot(*do.Over, false) != nil:
 		return fmt.Errorf("over: %w", ErrInvalid)
 	}

@@ -105,12 +105,21 @@ export class Session {
   }
 
   async approvals({ open = false, ...options } = {}) {
-    return (await this.#client.call("GET", this.#path("approvals") + (open ? "?open=true" : ""), options)).approvals;
+    const all = [], query = new URLSearchParams(open ? { open: "true" } : {});
+    for (;;) {
+      const page = await this.#client.call("GET", this.#path("approvals") + (query.size ? `?${query}` : ""), options);
+      all.push(...page.approvals);
+      if (!page.next) return all;
+      query.set("after", page.next);
+    }
   }
 
   // A node stores each step of an approval once, so these calls can be repeated without a key.
   #step(method, call, step, body, options) { return this.#client.call(method, this.#path("tools", call, step), { body, retries: true, ...options }); }
-  askApproval(call, body, options) { return this.#step("PUT", call, "approval", body, options); }
+  askApproval(call, { within, ...body }, options) {
+    return this.#step("PUT", call, "approval", { ...body, within: within === undefined ? undefined : `${within}ms` }, options);
+  }
+  failApproval(call, reason, details = {}, options) { return this.#step("POST", call, "failure", { ...details, reason }, options); }
   decide(call, verdict, details = {}, options) { return this.#step("POST", call, "decision", { ...details, verdict }, options); }
   closeApproval(call, state, details = {}, options) { return this.#step("POST", call, "outcome", { ...details, state }, options); }
 

@@ -71,6 +71,7 @@ type (
 		LastRole string `json:"last_role,omitempty" doc:"view=model: whose the last message is: user, assistant or tool"`
 
 		Open    []session.OpenCall `json:"open,omitempty" doc:"view=model: tool calls that are to be run now"`
+		Held    []session.OpenCall `json:"held,omitempty" doc:"view=model: tool calls that an approval keeps from running"`
 		LeftOut int                `json:"system_left_out,omitempty" doc:"view=model: instructions that did not fit"`
 
 		MissingFiles []string `json:"missing_files,omitempty" doc:"view=model: the files of the large values that the page lacks"`

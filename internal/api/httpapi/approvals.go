@@ -12,10 +12,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/session/approvals"
 )
 
-type approvalList struct {
-	Approvals []approvals.Approval `json:"approvals" doc:"the oldest first"`
-}
-
 type approvalAnswer struct {
 	approvals.Approval
 	Version    string             `json:"version"`
@@ -30,6 +26,7 @@ type (
 		Arguments any    `json:"arguments,omitempty" doc:"any JSON: what the model proposes"`
 		Question  any    `json:"question,omitempty" doc:"any JSON for the person who decides"`
 		Message   string `json:"message,omitempty" doc:"the stored message that made the call; absent: the one in which the call is open"`
+		Within    string `json:"within,omitempty" doc:"a duration like 30m, after which the call is neither decided nor granted; absent: no deadline"`
 	}
 	decisionSchema struct {
 		Verdict   string `json:"verdict" enum:"approve,change,refuse"`
@@ -37,8 +34,12 @@ type (
 		Reason    string `json:"reason,omitempty"`
 		Message   string `json:"message,omitempty" doc:"that of the approval; absent: the latest approval of the call"`
 	}
+	failureSchema struct {
+		Reason  string `json:"reason" doc:"what has to be changed"`
+		Message string `json:"message,omitempty" doc:"that of the approval; absent: the latest approval of the call"`
+	}
 	outcomeSchema struct {
-		State     string `json:"state" enum:"ran,refused,dropped"`
+		State     string `json:"state" enum:"ran,unknown,handed,refused,dropped"`
 		Arguments any    `json:"arguments,omitempty" doc:"what was run"`
 		Message   string `json:"message,omitempty" doc:"that of the approval; absent: the latest approval of the call"`
 	}
@@ -48,7 +49,7 @@ func (a *api) approvalRoutes() []route.Route {
 	return []route.Route{
 		{Method: http.MethodGet, Path: route.SessionPath + "/approvals", Name: "list-approvals",
 			Summary: "List what was proposed, who decided, and what was run",
-			Query:   []string{"open", "missing"}, Answer: approvalList{}, Status: 200, Scope: access.ToRead, Serve: withTarget(a.listApprovals)},
+			Query:   []string{"open", "limit", "after", "missing"}, Answer: approvals.Page{}, Status: 200, Scope: access.ToRead, Serve: withTarget(a.listApprovals)},
 		{Method: http.MethodPut, Path: route.SessionPath + "/tools/{call}/approval", Name: "ask-approval",
 			Summary: "Ask for the approval of a tool call, and put the session on the waiting list",
 			Body:    approvalSchema{}, Answer: approvalAnswer{}, Status: 200, Scope: access.ToWrite, Write: true,
@@ -61,20 +62,27 @@ func (a *api) approvalRoutes() []route.Route {
 			Summary: "Close an approval with what was run",
 			Body:    outcomeSchema{}, Answer: approvalAnswer{}, Status: 200, Scope: access.ToWrite, Write: true,
 			Serve: a.recordingApproval(parse.Outcome)},
+		{Method: http.MethodPost, Path: route.SessionPath + "/tools/{call}/failure", Name: "fail-approval",
+			Summary: "Say why a decision cannot be carried out; the approval stays open, and the session is listed as failed",
+			Body:    failureSchema{}, Answer: approvalAnswer{}, Status: 200, Scope: access.ToWrite, Write: true,
+			Serve: a.recordingApproval(parse.Failure)},
 	}
 }
 
 func (a *api) listApprovals(w http.ResponseWriter, r *http.Request, space, id string) error {
 	q := parse.NewQuery(r)
-	open := q.Flag("open")
+	query := approvals.Query{Open: q.Flag("open"), After: q.String("after"), Allowance: a.allowance(w, pageCopies)}
+	if q.Values.Has("limit") {
+		query.Limit = q.Limit()
+	}
 	if q.Err != nil {
 		return q.Err
 	}
-	list, err := a.svc.Approvals(r.Context(), space, id, open)
+	page, err := a.svc.Approvals(r.Context(), space, id, query)
 	if err != nil {
 		return err
 	}
-	return exchange.Reply(w, http.StatusOK, &approvalList{list})
+	return exchange.Reply(w, http.StatusOK, &page)
 }
 
 // recordingApproval serves a call that adds a step to an approval.

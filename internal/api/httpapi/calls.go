@@ -187,7 +187,7 @@ func (a *api) spaceRoutes() []route.Route {
 		{Method: http.MethodPost, Path: "/v1/search", Name: "find-spaces", Summary: "Find the spaces that have words in a message, a name or a label",
 			Body: spaceSearch{}, Answer: spaceMatches{}, Status: 200, Scope: access.ToEnter, Serve: a.findSpaces},
 		{Method: http.MethodGet, Path: "/v1/waiting", Name: "list-waiting", Summary: "List the sessions that wait for a person, in all spaces, the oldest first",
-			Query: []string{"limit", "preview"}, Answer: waitingPage{}, Status: 200, Scope: access.ToEnter, Serve: a.listWaiting},
+			Query: []string{"limit", "preview", "space", "session"}, Answer: waitingPage{}, Status: 200, Scope: access.ToEnter, Serve: a.listWaiting},
 	}
 }
 

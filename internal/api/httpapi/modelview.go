@@ -20,6 +20,7 @@ type modelPage struct {
 	Tokens   int                `json:"tokens,omitempty"`
 	LastRole string             `json:"last_role,omitempty"`
 	Open     []session.OpenCall `json:"open,omitempty"`
+	Held     []session.OpenCall `json:"held,omitempty"`
 	Left     int                `json:"system_left_out,omitempty"`
 	Missing  []string           `json:"missing_files,omitempty"`
 }
@@ -43,7 +44,7 @@ func (a *api) modelListing(ctx context.Context, w http.ResponseWriter, space, id
 	if err := a.setAfterForPage(ctx, w, space, id, p.Messages); err != nil {
 		return nil, err
 	}
-	page := modelPage{System: p.System, Next: p.Next, Tokens: p.Tokens, LastRole: p.Last, Open: p.Open, Left: p.Left, Missing: p.MissingFiles}
+	page := modelPage{System: p.System, Next: p.Next, Tokens: p.Tokens, LastRole: p.Last, Open: p.Open, Held: p.Held, Left: p.Left, Missing: p.MissingFiles}
 	if page.Version, err = a.pageVersions(space, id, p.Messages, brief); err != nil {
 		return nil, err
 	}
@@ -56,6 +57,7 @@ func (a *api) modelListing(ctx context.Context, w http.ResponseWriter, space, id
 // openTools lists the tool calls that are to be run now.
 type openTools struct {
 	Tools        []session.OpenCall `json:"tools"`
+	Held         []session.OpenCall `json:"held,omitempty" doc:"calls that an approval keeps from running"`
 	MissingFiles []string           `json:"missing_files,omitempty" doc:"large values of the last turn that the node lacks; a call is listed once its arguments are here"`
 }
 
@@ -65,5 +67,5 @@ func (a *api) listTools(w http.ResponseWriter, r *http.Request, space, id string
 	if err != nil {
 		return err
 	}
-	return exchange.Reply(w, http.StatusOK, &openTools{exchange.List(p.Open), p.MissingFiles})
+	return exchange.Reply(w, http.StatusOK, &openTools{exchange.List(p.Open), p.Held, p.MissingFiles})
 }

@@ -23,11 +23,13 @@ type toolAnswer struct {
 // The types below only describe bodies.
 type (
 	claimSchema struct {
-		By        string `json:"by,omitempty" doc:"the executor, by its own name; absent: Causeway-Actor"`
-		Tool      string `json:"tool,omitempty" doc:"claim this tool with these arguments, whatever the call"`
-		Arguments any    `json:"arguments,omitempty" doc:"any JSON; absent: {}"`
-		Over      string `json:"over,omitempty" doc:"id of the claim to be taken over"`
-		Fallback  *bool  `json:"fallback,omitempty" doc:"who decides without the core. Absent: this node, if no other node can; true: this node; false: nobody. A refusal is 503 no_arbiter"`
+		By        string                `json:"by,omitempty" doc:"the executor, by its own name; absent: Causeway-Actor"`
+		Tool      string                `json:"tool,omitempty" doc:"claim this tool with these arguments, whatever the call"`
+		Arguments any                   `json:"arguments,omitempty" doc:"any JSON; absent: {}"`
+		Over      string                `json:"over,omitempty" doc:"id of the claim to be taken over"`
+		Fallback  *bool                 `json:"fallback,omitempty" doc:"who decides without the core. Absent: this node, if no other node can; true: this node; false: nobody. A refusal is 503 no_arbiter"`
+		Approval  *session.ApprovalName `json:"approval,omitempty" doc:"the approval under which the call runs, if that has another name than the call"`
+		Decides   bool                  `json:"decides,omitempty" doc:"your program decides the call by itself, so an approval that waits does not hold it up; needs the role assistant"`
 	}
 	completeSchema struct {
 		Claim  string `json:"claim" doc:"id of the claim"`

@@ -19,7 +19,7 @@ type waitingPage struct {
 
 func (a *api) listWaiting(w http.ResponseWriter, r *http.Request) error {
 	q := parse.NewQuery(r)
-	limit, previewed := q.Limit(), q.Flag("preview")
+	limit, previewed, space, name := q.Limit(), q.Flag("preview"), q.Name("space"), q.String("session")
 	if q.Err != nil {
 		return q.Err
 	}
@@ -27,8 +27,11 @@ func (a *api) listWaiting(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+	if space != "" {
+		spaces = slices.DeleteFunc(spaces, func(other string) bool { return other != space })
+	}
 	var page waitingPage
-	page.Page, err = a.svc.Waiting(r.Context(), waiting.Query{Spaces: spaces, Limit: limit, Allowance: a.allowance(w, pageCopies)})
+	page.Page, err = a.svc.Waiting(r.Context(), waiting.Query{Spaces: spaces, Name: name, Limit: limit, Allowance: a.allowance(w, pageCopies)})
 	if err == nil && previewed {
 		page.Previews, err = a.lastWords(r.Context(), page.Waiting)
 	}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -61,15 +62,16 @@ type (
 	}
 	claimIn struct {
 		where
-		Task string `json:"task" jsonschema:"a name for what is to be done once, such as refund-4711"`
+		Task string `json:"task" jsonschema:"a name for what is to be done once, such as refund-4711; for a tool call of the conversation, its id"`
 		By   string `json:"by" jsonschema:"who does it: a name of your own, the same after a restart"`
 	}
 	claimOut struct {
-		Yours  bool   `json:"yours" jsonschema:"do it, then call complete_tool; else somebody does it or has done it"`
-		Again  bool   `json:"again,omitempty" jsonschema:"it was claimed under your name before, and may have been done; find that out before you do it or call complete_tool"`
-		Status string `json:"status"`
-		Claim  string `json:"claim,omitempty" jsonschema:"for complete_tool"`
-		Result any    `json:"result,omitempty" jsonschema:"what came of it, if it is done"`
+		Yours     bool   `json:"yours" jsonschema:"do it, then call complete_tool; else do not"`
+		Again     bool   `json:"again,omitempty" jsonschema:"it was claimed under your name before, and may have been done; find that out before you do it or call complete_tool"`
+		Status    string `json:"status" jsonschema:"claimed or done; waiting, refused or ended if an approval keeps you from doing it"`
+		Claim     string `json:"claim,omitempty" jsonschema:"for complete_tool"`
+		Arguments any    `json:"arguments,omitempty" jsonschema:"what staff have approved; do it only with these"`
+		Result    any    `json:"result,omitempty" jsonschema:"what came of it, if it is done"`
 	}
 	completeIn struct {
 		where
@@ -203,17 +205,22 @@ func (n *node) updateContext(ctx context.Context, _ *mcp.CallToolRequest, in upd
 
 func (n *node) claim(ctx context.Context, _ *mcp.CallToolRequest, in claimIn) (*mcp.CallToolResult, claimOut, error) {
 	// Any call of a tool with the same arguments is one.
-	body := map[string]any{"by": in.By, "tool": "task", "arguments": map[string]string{"task": in.Task}}
+	body := map[string]any{"by": in.By, "tool": session.TaskTool, "arguments": map[string]string{"task": in.Task}}
 	var t tool
 	var again bool
 	call := client.Call{Method: http.MethodPost, Path: in.path("/tools/-/claim"), Replayed: &again}
 	err := n.opening(ctx, in.where, func() error { return n.send(ctx, call, body, &t) })
-	if client.IsCode(err, "tool_claimed") {
-		return nil, claimOut{Status: "claimed"}, nil
+	if p, ok := errors.AsType[*client.Problem](err); ok && claimStatuses[p.Code] != "" {
+		return nil, claimOut{Status: claimStatuses[p.Code]}, nil
 	}
 	// Models at two sites may well choose the same name, so only the first claim under a name gets the task.
 	open := err == nil && t.Status == "claimed"
-	return nil, claimOut{Yours: open && !again, Again: open && again, Status: t.Status, Claim: t.Claim.ID, Result: t.Result}, err
+	return nil, claimOut{Yours: open && !again, Again: open && again, Status: t.Status, Claim: t.Claim.ID, Arguments: t.Arguments, Result: t.Result}, err
+}
+
+// claimStatuses has the status for each refusal of a claim that is an answer, and no error.
+var claimStatuses = map[string]string{
+	"tool_claimed": "claimed", "approval_waits": "waiting", "approval_refused": "refused", "approval_ended": "ended",
 }
 
 type tool struct {
@@ -221,7 +228,8 @@ type tool struct {
 	Claim  struct {
 		ID string `json:"id"`
 	} `json:"claim"`
-	Result any `json:"result"`
+	Result    any `json:"result"`
+	Arguments any `json:"arguments"`
 }
 
 func (n *node) complete(ctx context.Context, _ *mcp.CallToolRequest, in completeIn) (*mcp.CallToolResult, completeOut, error) {

@@ -249,7 +249,7 @@ func documentTexts(doc *session.Document) []*json.RawMessage {
 }
 
 func toolTexts(t *views.Tool) []*json.RawMessage {
-	texts := []*json.RawMessage{&t.Result}
+	texts := []*json.RawMessage{&t.Result, &t.Arguments}
 	if t.Claim != nil {
 		texts = append(texts, &t.Claim.Result)
 	}
@@ -402,9 +402,9 @@ func ExpandTexts(ctx context.Context, files *filekeeper.Keeper, space, id string
 // ExpandAnswer puts the large values into the answer to a write in a session. The write is stored, so the answer
 // marks a message or a context whose file is missing. The result of a tool is never left out.
 func ExpandAnswer(ctx context.Context, files *filekeeper.Keeper, space, id string, a *service.Answer, failed error) error {
-	tool := a.Tool
+	tool, approval := a.Tool, a.Approval
 	if refused, ok := errors.AsType[*views.ToolError](failed); ok {
-		tool = &refused.Tool
+		tool, approval = &refused.Tool, refused.Approval
 	}
 	if a.Document != nil && service.Brief(ctx) {
 		a.Document = nil
@@ -426,8 +426,8 @@ func ExpandAnswer(ctx context.Context, files *filekeeper.Keeper, space, id strin
 	if tool != nil { // first, while ctx has no marks
 		_, err = each(toolTexts(tool), false)
 	}
-	if a.Approval != nil {
-		_, err = each(a.Approval.Texts(), false)
+	if approval != nil && err == nil {
+		_, err = each(approval.Texts(), false)
 	}
 	if a.Document != nil && err == nil {
 		a.Document.MissingFiles, err = each(documentTexts(a.Document), true)

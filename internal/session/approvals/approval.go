@@ -28,14 +28,29 @@ type Approval struct {
 	Arguments     json.RawMessage `json:"arguments,omitempty" doc:"as proposed"`
 	Question      json.RawMessage `json:"question,omitempty"`
 	AskedAt       time.Time       `json:"asked_at"`
+	Deadline      time.Time       `json:"deadline,omitzero" doc:"from then on the call is neither decided nor granted"`
 	Status        string          `json:"status" enum:"waiting,decided,closed"`
 	Decision      *Decision       `json:"decision,omitempty" doc:"the one that counts: a refusal before all others, else the earliest"`
 	Decisions     []*Decision     `json:"decisions" doc:"the earliest first; several if sites decided without knowing of each other"`
-	Outcome       *Outcome        `json:"outcome,omitempty" doc:"a run before all others, else the earliest"`
+	Granted       *Note           `json:"granted,omitempty" doc:"the first claim of the call that a node has granted under this approval"`
+	Failure       *Note           `json:"failure,omitempty" doc:"why the program cannot carry out the decision; a later grant removes it"`
+	Outcome       *Outcome        `json:"outcome,omitempty" doc:"ran before unknown before handed before the others, else the earliest"`
 	OtherOutcomes []*Outcome      `json:"other_outcomes,omitempty" doc:"those that differ from outcome"`
 	Redacted      bool            `json:"redacted,omitempty" doc:"a redaction of the message has removed arguments, question and reasons, and has closed the approval"`
 
-	last string // names the claim of the latest step
+	request string // names the claim of the request
+	last    string // names the claim of the latest step that is no note
+	notes   int
+	derived bool // no op has the outcome
+}
+
+// Note is a step that neither decides nor closes an [Approval].
+type Note struct {
+	Reason json.RawMessage `json:"reason,omitempty" doc:"of a failure: a string that says what to change"`
+	At     time.Time       `json:"at"`
+	Node   string          `json:"node"`
+
+	key string // of a grant: the key that was claimed
 }
 
 // Decision is a person's answer to an [Approval].
@@ -51,7 +66,7 @@ type Decision struct {
 
 // Outcome says how an [Approval] ended.
 type Outcome struct {
-	State     string          `json:"state" enum:"ran,refused,dropped"`
+	State     string          `json:"state" enum:"ran,unknown,handed,refused,dropped,expired"`
 	Arguments json.RawMessage `json:"arguments,omitempty" doc:"what was run"`
 	At        time.Time       `json:"at,omitzero" doc:"absent if a redaction has dropped the approval"`
 	Node      string          `json:"node,omitempty"`
@@ -62,6 +77,7 @@ type Details struct {
 	Arguments json.RawMessage `json:"arguments,omitempty"`
 	Question  json.RawMessage `json:"question,omitempty"`
 	Reason    json.RawMessage `json:"reason,omitempty"`
+	Deadline  time.Time       `json:"deadline,omitzero"`
 }
 
 // InCopy returns the approvals in the changes of an exported session, the oldest first. The changes must be in the order of
@@ -109,11 +125,17 @@ func (a *Approval) addStep(c *session.CopiedChange, result json.RawMessage) {
 	if json.Unmarshal(result, &d) != nil || d == nil { // nobody may approve or run what cannot be read
 		a.Redacted, d = true, &Details{}
 	}
+	step := session.ApprovalStep(c.Tool.By)
+	if step == session.StepGrant || step == session.StepFailure {
+		a.addNote(step, &Note{Reason: d.Reason, At: c.At, Node: nodeOf(c.Op), key: c.Tool.Tool})
+		return
+	}
 	a.last = c.Op
-	switch step := session.ApprovalStep(c.Tool.By); {
+	switch {
 	case step == session.StepAsk && a.Call == "":
 		a.Call, a.Message = strings.TrimPrefix(c.Tool.Call, session.ApprovalCallPrefix), session.CallerOf(c.Tool.Key)
 		a.Tool, a.Arguments, a.Question, a.AskedAt = c.Tool.Tool, d.Arguments, d.Question, c.At
+		a.Deadline, a.request = d.Deadline, c.Op
 	case step.Decides():
 		repeats := func(old *Decision) bool { return old.By == c.Actor && old.Says(step, d.Arguments) }
 		if !slices.ContainsFunc(a.Decisions, repeats) {
@@ -129,6 +151,15 @@ func (a *Approval) addStep(c *session.CopiedChange, result json.RawMessage) {
 	}
 }
 
+func (a *Approval) addNote(step session.ApprovalStep, note *Note) {
+	a.notes++
+	if step == session.StepFailure {
+		a.Failure = note
+		return
+	}
+	a.Granted, a.Failure = cmp.Or(a.Granted, note), nil
+}
+
 // setStatus chooses the decision and the outcome that count, and sets the status.
 func (a *Approval) setStatus() {
 	a.Status = Waiting
@@ -136,18 +167,47 @@ func (a *Approval) setStatus() {
 		refusal := slices.IndexFunc(a.Decisions, func(d *Decision) bool { return d.Verdict == string(session.StepRefuse) })
 		a.Status, a.Decision = Decided, a.Decisions[max(refusal, 0)]
 	}
-	if len(a.OtherOutcomes) > 0 {
-		run := max(slices.IndexFunc(a.OtherOutcomes, func(o *Outcome) bool { return o.State == string(session.StepRan) }), 0)
-		a.Status, a.Outcome = Closed, a.OtherOutcomes[run]
-		a.OtherOutcomes = slices.Delete(a.OtherOutcomes, run, run+1)
-	} else if a.Redacted {
-		a.Status, a.Outcome = Closed, &Outcome{State: string(session.StepDropped)}
+	if len(a.OtherOutcomes) == 0 && a.Redacted {
+		a.Status, a.Outcome, a.derived = Closed, &Outcome{State: a.unlessGranted(session.StepDropped)}, true
 	}
+	if len(a.OtherOutcomes) == 0 {
+		return
+	}
+	for _, o := range a.OtherOutcomes {
+		if o.State == string(session.StepExpired) {
+			o.State = a.unlessGranted(session.StepExpired)
+		}
+	}
+	a.Status = Closed
+	a.Outcome = slices.MaxFunc(a.OtherOutcomes, func(x, y *Outcome) int { return cmp.Compare(x.evidence(), y.evidence()) })
+	a.OtherOutcomes = slices.DeleteFunc(a.OtherOutcomes, func(o *Outcome) bool { return o == a.Outcome })
+}
+
+// unlessGranted returns the state for an end that no executor has reported. If the call was granted, it may have run.
+func (a *Approval) unlessGranted(state session.ApprovalStep) string {
+	if a.Granted != nil {
+		return string(session.StepUnknown)
+	}
+	return string(state)
+}
+
+func (o *Outcome) evidence() int { return session.ApprovalStep(o.State).Evidence() }
+
+// Size returns the memory of the approval with its large values.
+func (a *Approval) Size() int {
+	size := session.ItemBytes
+	for _, text := range a.Texts() {
+		size += len(*text) + large.Size(*text)
+	}
+	return size
 }
 
 // Texts returns the JSON that clients wrote into the approval. It may refer to large values.
 func (a *Approval) Texts() []*json.RawMessage {
 	texts := []*json.RawMessage{&a.Arguments, &a.Question}
+	if a.Failure != nil {
+		texts = append(texts, &a.Failure.Reason)
+	}
 	for _, d := range a.Decisions {
 		texts = append(texts, &d.Arguments, &d.Reason)
 	}

@@ -71,7 +71,8 @@ func describe(list []approvals.Approval) string {
 // wantRecord checks the approvals of a replica and of its export, and that the waiting list has those that are open.
 func wantRecord(r *enginetest.Replica, want string) {
 	r.TB.Helper()
-	list, err := approvals.List(r.Tx, enginetest.Space, "s", false)
+	all, err := approvals.List(r.Tx, enginetest.Space, "s", approvals.Query{})
+	list := all.Approvals
 	if got := describe(list); err != nil || got != want {
 		r.TB.Fatalf("%s has %s, %v\nwant %s", r.Origin, got, err, want)
 	}
@@ -120,7 +121,7 @@ func TestEachStepIsStoredOnce(t *testing.T) {
 		do, again session.RecordApproval
 		want      string
 	}{
-		{step(session.StepAsk, "c", "1"), step(session.StepAsk, "c", "2"), `waiting`},
+		{step(session.StepAsk, "c", `"secret 4750"`), step(session.StepAsk, "c", `"secret 4750"`), `waiting`},
 		{step(session.StepChange, "c", `{"a":1,"b":2}`), step(session.StepChange, "c", `{"b":2,"a":1}`), `decided change{"a":1,"b":2}@a!`},
 		{step(session.StepRan, "c", "125"), step(session.StepDropped, "c", ""), `closed change{"a":1,"b":2}@a! ran125`},
 	} {
@@ -283,6 +284,7 @@ func TestDepartureTakesResultsOfCompactedMessages(t *testing.T) {
 		a.Do("s", session.Append{Messages: []session.Draft{draft}})
 		if id == "approved" {
 			a.Do("s", step(session.StepAsk, id, "1"))
+			a.Do("s", step(session.StepApprove, id, ""))
 		}
 		claim := a.Do("s", session.ClaimTool{Call: id, By: "w"}).Ops[0]
 		a.Do("s", session.CompleteTool{Claim: claim.Dot, Result: []byte(turn[2])})
@@ -291,7 +293,7 @@ func TestDepartureTakesResultsOfCompactedMessages(t *testing.T) {
 		t.Fatal(err)
 	}
 	a.Do(session.ErasureSession, session.EraseLabel{Label: "user=bob"})
-	wantRecord(a, `approved/approved1 waiting`)
+	wantRecord(a, `approved/approved1 decided approve@a!`)
 	wantNoSecret(a)
 	stored := bytes.Join(slices.Collect(maps.Values(a.Tx.Values)), nil)
 	if !bytes.Contains(stored, []byte("kept 1")) || !bytes.Contains(stored, []byte("kept 2")) {
@@ -305,9 +307,7 @@ func TestClaimsCannotChangeTheRecord(t *testing.T) {
 	decision := a.Do("s", step(session.StepRefuse, "c", "")).Ops[0]
 	wantRefusal(a, session.CompleteTool{Claim: decision.Dot, Result: []byte(`{}`)}, session.ErrNoClaim)
 	wantRefusal(a, session.ClaimTool{Call: session.ApprovalKey("m", "c"), By: "approve", Over: &decision.Dot}, session.ErrNoCall)
-	if a.Do("s", session.ClaimTool{Call: "c", By: "w"}).Replayed {
-		t.Error("the approval has claimed the call")
-	}
+	wantRefusal(a, session.ClaimTool{Call: "c", By: "w"}, session.ErrCallRefused)
 	wantRecord(a, `m/c"secret 4750" decided refuse@a!`)
 }
 
@@ -339,7 +339,7 @@ func TestClosedApprovalsAreNotRead(t *testing.T) {
 	costs := func() [2]int {
 		document, open := &counting{Reader: a.Tx}, &counting{Reader: a.Tx}
 		_, err := views.View(document, enginetest.Space, "s")
-		if list, failed := approvals.List(open, enginetest.Space, "s", true); len(list) != 1 || errors.Join(err, failed) != nil {
+		if list, failed := approvals.List(open, enginetest.Space, "s", approvals.Query{Open: true}); len(list.Approvals) != 1 || errors.Join(err, failed) != nil {
 			t.Fatal(list, err, failed)
 		}
 		return [2]int{document.gets + document.scanned, open.gets + open.scanned}
@@ -355,6 +355,8 @@ func TestClosedApprovalsAreNotRead(t *testing.T) {
 	if after := costs(); after != before {
 		t.Errorf("the document and the open approvals take %v reads, and took %v before 100 approvals", after, before)
 	}
+	a.Do("s", step(session.StepApprove, "c", ""))
+	enginetest.SyncAll(a, b)
 	a.Do("s", session.ClaimTool{Call: "c", By: "w"})
 	b.Do("s", session.ClaimTool{Call: "c", By: "v"})
 	enginetest.SyncAll(a, b)

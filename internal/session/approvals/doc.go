@@ -7,6 +7,9 @@
 //	Claim{By: "change", Over: the ask}   Complete{"arguments": {"mg": 125}, "reason": "child"}
 //	Claim{By: "ran", Over: the change}   Complete{"arguments": {"mg": 125}}
 //
+// A note, which is a grant or a failure, takes over the request, and no step takes over a note. [Approval.CheckRun] is the rule by
+// which a node offers and grants a call that has an approval.
+//
 // Ledgers only grow, so the steps of two sites stand side by side. A clearing, an export and an import treat the steps like any
 // claim. A redaction of the message empties the completions, and leaves who took which step and when.
 package approvals

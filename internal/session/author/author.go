@@ -3,6 +3,7 @@ package author
 import (
 	"cmp"
 	"fmt"
+	"time"
 
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/internal/session"
@@ -70,6 +71,9 @@ func Run(tx session.Tx, env build.Env, cmd session.Command) (session.Written, er
 	if m != nil && m.Gone() && !build.ClearsLate(&cmd, m) {
 		return session.Written{}, session.ErrSessionErased
 	}
+	if _, expires := cmd.Do.(session.ExpireSession); expires && m != nil && m.HasTools && cmd.Said == nil {
+		return expireWithApprovals(tx, env, cmd, m)
+	}
 	if do, ok := cmd.Do.(session.Import); ok {
 		return transfer.Import(tx, env, new(cmd), new(do), m)
 	}
@@ -112,7 +116,7 @@ func authorOnce(tx session.Tx, env build.Env, cmd session.Command, m *session.He
 	if err := build.Admit(m, &cmd); err != nil {
 		return session.Written{}, err
 	}
-	w := author{Tx: tx, Head: m, Cmd: &cmd, parsed: patch, again: partly}
+	w := author{Tx: tx, Head: m, Cmd: &cmd, parsed: patch, again: partly, now: time.UnixMilli(int64(env.Wall)).UTC()}
 	w.editor = texts.NewEditor(tx, m, &cmd, env.Texts, env.Next().Origin)
 	if _, dated := cmd.Do.(session.SetExpiry); dated {
 		if w.present, err = build.StampAfter(env, m.Latest); err != nil {
@@ -149,7 +153,8 @@ func authorOnce(tx session.Tx, env build.Env, cmd session.Command, m *session.He
 // author makes the bodies of a command's ops.
 type author struct {
 	build.Builder
-	again bool // a part of the command is here already
+	now   time.Time // the node's time, for the deadlines of approvals
+	again bool      // a part of the command is here already
 
 	present clocksync.Stamp      // for SetExpiry: the node's time
 	parsed  *session.ParsedPatch // for PatchContext: the patch

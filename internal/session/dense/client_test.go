@@ -78,6 +78,7 @@ func (w *world) send(n *node, r *request) {
 	ops := w.recordOps(n, n.Origin)
 	w.noteSeen(n, r, ops, answer.Version)
 	w.checkClaimIsFirst(n, ops)
+	w.checkClaimIsApproved(n, ops)
 	w.checkRetryWritesNothing(n, r, ops)
 	r.tries++
 	if r.tries == 1 && !r.sharesKey && answer.Session == id {
@@ -127,6 +128,22 @@ func (w *world) checkClaimIsFirst(n *node, ops []session.Op) {
 	for _, op := range ops {
 		if x, claims := op.Body.(session.Claim); claims && x.Over.IsZero() && len(n.shown.Claims[x.Key]) > 0 {
 			w.Fatalf("%s has granted %v beside %v", n.name, op.Dot, n.shown.Claims[x.Key])
+		}
+	}
+}
+
+func (w *world) checkClaimIsApproved(n *node, ops []session.Op) {
+	w.law = "a call that has an approval is granted only between a consent and an outcome"
+	for _, op := range ops {
+		x, claims := op.Body.(session.Claim)
+		if !claims || session.IsApprovalKey(x.Key) || session.CallerOf(x.Key) == "" {
+			continue
+		}
+		for _, a := range n.shown.Approvals {
+			mayRun := a.Status == "decided" && a.Decision.Name != session.StepRefuse
+			if a.Call == x.Call && a.Message == session.CallerOf(x.Key) && !mayRun {
+				w.Fatalf("%s has granted %v against %+v", n.name, op.Dot, a)
+			}
 		}
 	}
 }

@@ -28,6 +28,7 @@ var subjects = []string{
 	"call claim claim complete",
 	"call claim complete forge-claim",
 	"call ask decide close",
+	"call ask ask decide decide claim report",
 	"say-any say-any forge-put",
 	"patch patch add insert",
 	"insert remove patch",

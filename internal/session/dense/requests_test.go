@@ -60,6 +60,9 @@ var requests = map[string]func(in input) []session.Command{
 	"ask":      func(in input) []session.Command { return in.approval("ask") },
 	"decide":   func(in input) []session.Command { return in.approval(in.variant("approve", "change", "refuse")) },
 	"close":    func(in input) []session.Command { return in.approval(in.variant("ran", "refused", "dropped")) },
+	"report": func(in input) []session.Command {
+		return in.approval(in.variant("failure", "unknown", "handed", "expired"))
+	},
 }
 
 // input is what a client knows when it makes a request.
@@ -310,7 +313,7 @@ func (in input) complete() []session.Command {
 
 func (in input) approval(step string) []session.Command {
 	details := in.filled(`{"arguments":{"a":$}}`)
-	if step == "approve" || step == "refuse" {
+	if step == "approve" || step == "refuse" || step == "failure" {
 		details = in.filled(`{"reason":$}`)
 	}
 	cmds := do(session.RecordApproval{Step: session.ApprovalStep(step), Call: "c", Details: details})

@@ -93,13 +93,14 @@ func (n *node) readClaims() map[string][]spec.Claim {
 }
 
 func (n *node) readApprovals() (all []spec.Approval) {
-	list, err := approvals.List(n.Tx, space, id, false)
+	list, err := approvals.List(n.Tx, space, id, approvals.Query{})
 	n.must(err)
 	stepOf := func(d *approvals.Decision) spec.Step {
 		return spec.Step{Name: session.ApprovalStep(d.Verdict), By: d.By, Arguments: string(d.Arguments)}
 	}
-	for _, read := range list {
+	for _, read := range list.Approvals {
 		a := spec.Approval{Call: read.Call, Message: read.Message, Status: read.Status, Redacted: read.Redacted}
+		a.Granted, a.Failed = read.Granted != nil, read.Failure != nil
 		a.Request = spec.Step{Name: session.StepAsk, Arguments: string(read.Arguments)}
 		for _, d := range read.Decisions {
 			a.Decisions = append(a.Decisions, stepOf(d))

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/session"
@@ -337,7 +338,7 @@ func (p *pass) takeResult(dot vclock.Dot) error {
 // takeNamelessResult is for the result of a call in a removed message. Only an approval says whose that message was. Without
 // one the result may be hers, so it goes with each departure that covers it.
 func (p *pass) takeNamelessResult(result *session.Op, message string) error {
-	if approved, err := approvals.RecordOf(p.src).HasMessage(message); approved || err != nil {
+	if approved, err := approvals.RecordOf(p.src, time.Time{}).HasMessage(message); approved || err != nil {
 		return err
 	}
 	for _, label := range p.receipts {

@@ -75,6 +75,12 @@ func describeApprovals(list []approvals.Approval) string {
 		for _, d := range a.Decisions {
 			add(d.At, "decided", "by", cmp.Or(d.By, "-"), "at", d.Node+":", string(d.Verdict), string(d.Arguments), string(d.Reason))
 		}
+		if a.Granted != nil {
+			add(a.Granted.At, "granted", "at", a.Granted.Node)
+		}
+		if a.Failure != nil {
+			add(a.Failure.At, "failed", string(a.Failure.Reason))
+		}
 		for _, o := range append([]*approvals.Outcome{a.Outcome}, a.OtherOutcomes...) {
 			if o != nil {
 				add(o.At, string(o.State), string(o.Arguments))

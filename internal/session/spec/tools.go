@@ -101,7 +101,9 @@ type Approval struct {
 	Request   Step
 	Decisions []Step // the earliest first; several if sites decided without knowing of each other
 	Decision  Step   // the one that counts: a refusal, or else the earliest
-	Outcome   Step   // a run, or else the earliest
+	Granted   bool   // a node has granted a claim of the call
+	Failed    bool   // a program has reported a failure since the last grant
+	Outcome   Step   // the earliest of those that say most surely that the tool has run
 	Redacted  bool
 
 	key      string
@@ -160,27 +162,45 @@ func (a *Approval) addStep(step Step, actor string) {
 	if step.Name.Closes() {
 		a.outcomes = append(a.outcomes, step)
 	}
+	switch step.Name {
+	case session.StepGrant:
+		a.Granted, a.Failed = true, false
+	case session.StepFailure:
+		a.Failed = true
+	}
 	step.By = actor
 	if step.Name.Decides() && !slices.Contains(a.Decisions, step) {
 		a.Decisions = append(a.Decisions, step)
 	}
 }
 
-// setStatus chooses the decision and the outcome that count. A redaction drops an approval that has no outcome.
+// setStatus chooses the decision and the outcome that count. A redaction drops an approval that has no outcome. If a
+// redaction or an expiry ends an approval whose call was granted, nobody knows whether the tool has run.
 func (a *Approval) setStatus() {
-	preferring := func(name session.ApprovalStep, steps []Step) Step {
-		return steps[max(0, slices.IndexFunc(steps, func(s Step) bool { return s.Name == name }))]
+	preferring := func(steps []Step, names ...session.ApprovalStep) Step {
+		for _, name := range names {
+			if at := slices.IndexFunc(steps, func(s Step) bool { return s.Name == name }); at >= 0 {
+				return steps[at]
+			}
+		}
+		return steps[0]
 	}
 	a.Status = "waiting"
 	if len(a.Decisions) > 0 {
 		a.Status = "decided"
-		a.Decision = preferring(session.StepRefuse, a.Decisions)
+		a.Decision = preferring(a.Decisions, session.StepRefuse)
 	}
-	if a.Redacted {
-		a.outcomes = append(a.outcomes, Step{Name: session.StepDropped})
+	isDropped := a.Redacted && len(a.outcomes) == 0
+	if isDropped {
+		a.outcomes = []Step{{Name: session.StepDropped}}
+	}
+	for i, outcome := range a.outcomes {
+		if a.Granted && (isDropped || outcome.Name == session.StepExpired) {
+			a.outcomes[i].Name = session.StepUnknown
+		}
 	}
 	if len(a.outcomes) > 0 {
 		a.Status = "closed"
-		a.Outcome = preferring(session.StepRan, a.outcomes)
+		a.Outcome = preferring(a.outcomes, session.StepRan, session.StepUnknown, session.StepHanded)
 	}
 }

@@ -12,23 +12,28 @@ import (
 	"github.com/causeway-sync/causeway/conflict"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/approvals"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
 // ToolError refuses a claim or an outcome, and has the state of the call that conflicts with it.
 type ToolError struct {
-	Err  error // ErrToolClaimed or ErrToolDone
-	Tool Tool
+	Err      error // ErrToolClaimed, ErrToolDone, or why Approval keeps the call from running
+	Tool     Tool
+	Approval *approvals.Approval
 }
 
 func (e *ToolError) Error() string {
+	if e.Approval != nil {
+		return fmt.Sprintf("call %.140q: %v", e.Approval.Call, e.Err)
+	}
 	if e.Tool.Claim == nil {
 		return fmt.Sprintf("%v: %.140s", e.Err, e.Tool.Key)
 	}
 	return fmt.Sprintf("%v: %.140s by %.140s", e.Err, e.Tool.Key, e.Tool.Claim.By)
 }
 
-// Unwrap returns ErrToolClaimed or ErrToolDone.
+// Unwrap returns Err.
 func (e *ToolError) Unwrap() error { return e.Err }
 
 // Values of [Tool.Status].
@@ -48,6 +53,8 @@ type Tool struct {
 	Result  json.RawMessage `json:"result,omitempty"`
 	Failed  bool            `json:"failed,omitempty"`
 	Message string          `json:"message,omitempty"` // that has the result, if it was not completed here
+	// Arguments are those that staff have decided. The answer to a claim has them if the call has an approval.
+	Arguments json.RawMessage `json:"arguments,omitempty"`
 }
 
 // ToolClaim is one claim and its outcome.
@@ -116,14 +123,15 @@ func ToolOfCall(r session.Reader, space, sessionID string, m *session.Head, do s
 	return t, err
 }
 
-// OpenCaller returns the latest message that has a call of this id without a result, or "".
-func OpenCaller(src *session.Source, call string) (string, error) {
+// OpenCaller returns the latest message that has a call of this id without a result, or "". isStored reports whether any
+// message has such a call, also with a result.
+func OpenCaller(src *session.Source, call string) (message string, isStored bool, _ error) {
 	find := CallMatcher{Reading: Read(src.Reader, src.Space, src.Session, src.Head)}
 	ref, err := find.byID(call)
 	if errors.Is(err, session.ErrNoCall) || errors.Is(err, session.ErrCallAnswered) {
-		return "", nil
+		return "", errors.Is(err, session.ErrCallAnswered), nil
 	}
-	return ref.message, err
+	return ref.message, true, err
 }
 
 // answeredTool adds the result that a message gave.

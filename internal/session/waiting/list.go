@@ -3,7 +3,6 @@ package waiting
 import (
 	"cmp"
 	"errors"
-	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -15,7 +14,9 @@ import (
 // Query asks for the sessions that have waited longest.
 type Query struct {
 	Spaces []string
-	Limit  int // 0 only counts
+	Name   string    // only the session of this name; empty: all
+	Limit  int       // 0 only counts
+	Now    time.Time // at which the deadlines of approvals are judged
 	// Readable reports whether the client may read a session; nil allows all.
 	Readable func(space, session string) bool
 	// Allowance bounds the memory of the page; it may be nil.
@@ -41,7 +42,8 @@ type Waiter struct {
 	Since   time.Time         `json:"since" doc:"when it began to wait"`
 	Labels  map[string]string `json:"labels"`
 
-	Approvals []approvals.Approval `json:"approvals,omitempty" doc:"those without an outcome, the oldest first"`
+	Approvals     []approvals.Approval `json:"approvals,omitempty" doc:"those without an outcome, the oldest first"`
+	MoreApprovals bool                 `json:"more_approvals,omitempty" doc:"the page had no room for all; list the session's approvals"`
 
 	stored string
 }
@@ -78,7 +80,7 @@ func (s *Source) List(q Query) (Page, error) {
 		}
 		page.Known.keepOnly(space, ids)
 		for _, id := range ids {
-			if q.Readable != nil && !q.Readable(space, id) {
+			if name, _ := session.NameOf(id); q.Name != "" && name != q.Name || q.Readable != nil && !q.Readable(space, id) {
 				continue
 			}
 			m, err := session.HeadAt(s.Shown, space, id)
@@ -87,7 +89,7 @@ func (s *Source) List(q Query) (Page, error) {
 				overdue, err = s.Overdue(space, id, m)
 			}
 			if err == nil && !overdue {
-				err = page.add(&session.Source{Reader: s.Shown, Space: space, Session: id, Head: m})
+				err = page.add(&session.Source{Reader: s.Shown, Space: space, Session: id, Head: m}, q.Now)
 			}
 			if err := page.passDamage(err); err != nil {
 				return Page{}, err
@@ -98,7 +100,7 @@ func (s *Source) List(q Query) (Page, error) {
 		}
 	}
 	page.keepOldest(q.Limit)
-	err := s.describe(&page, q.Allowance.Begin())
+	err := s.describe(&page, q.Now, q.Allowance.Begin())
 	return page, err
 }
 
@@ -106,21 +108,15 @@ func (s *Source) List(q Query) (Page, error) {
 func (s *Source) labelled(space string) (ids []string, failed error) {
 	ids = slices.Clone(s.Ahead[space])
 	for _, reason := range Reasons {
-		prefix := session.LabelPrefix(space, reason.hash())
-		for e, err := range s.Stored.Scan(prefix, nil, false) {
-			if err != nil {
-				failed = fmt.Errorf("scan labels: %w", err)
-				break
-			}
-			ids = append(ids, string(e.Key[len(prefix):]))
-		}
+		some, err := reason.sessions(s.Stored, space)
+		ids, failed = append(ids, some...), cmp.Or(err, failed)
 	}
 	slices.Sort(ids)
 	return slices.Compact(ids), failed
 }
 
 // describe gives the sessions of a page their labels and the names that clients use, and ends the page with the allowance.
-func (s *Source) describe(page *Page, allowance *session.Allowance) error {
+func (s *Source) describe(page *Page, now time.Time, allowance *session.Allowance) error {
 	for i := range page.Waiting {
 		if allowance.Spent() {
 			page.Waiting = page.Waiting[:i]
@@ -132,7 +128,7 @@ func (s *Source) describe(page *Page, allowance *session.Allowance) error {
 			return err
 		}
 		if slices.Contains(w.Reasons, Approval) {
-			w.Approvals, _, err = openApprovals(&session.Source{Reader: s.Shown, Space: w.Space, Session: w.ID, Head: m})
+			err = w.addApprovals(approvals.RecordOf(&session.Source{Reader: s.Shown, Space: w.Space, Session: w.ID, Head: m}, now), allowance)
 			if err := page.passDamage(err); err != nil {
 				return err
 			}
@@ -140,11 +136,6 @@ func (s *Source) describe(page *Page, allowance *session.Allowance) error {
 		w.Labels = m.ShownLabels()
 		for key, value := range w.Labels {
 			size += len(key) + len(value)
-		}
-		for i := range w.Approvals {
-			for _, text := range w.Approvals[i].Texts() {
-				size += len(*text)
-			}
 		}
 		w.ID, err = session.ShownName(s.Shown, w.Space, w.ID)
 		if err := cmp.Or(page.passDamage(err), allowance.Take(size)); err != nil {
@@ -154,8 +145,26 @@ func (s *Source) describe(page *Page, allowance *session.Allowance) error {
 	return nil
 }
 
+// addApprovals lists the open approvals of a waiter, as far as the allowance goes.
+func (w *Waiter) addApprovals(rec *approvals.Record, allowance *session.Allowance) error {
+	for a, err := range rec.Open() {
+		if err != nil {
+			return err
+		}
+		if allowance.Spent() {
+			w.MoreApprovals = true
+			break
+		}
+		w.Approvals = append(w.Approvals, *a)
+		if err := allowance.Take(a.Size()); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // add takes a session if it waits. Its head may be nil. The session is taken also if its approvals cannot be read.
-func (p *Page) add(src *session.Source) (err error) {
+func (p *Page) add(src *session.Source, now time.Time) (err error) {
 	m := src.Head
 	if m == nil || !m.Visible() {
 		return nil
@@ -164,30 +173,30 @@ func (p *Page) add(src *session.Source) (err error) {
 		return nil
 	}
 	w, labels := Waiter{Space: src.Space, ID: src.Session, stored: src.Session}, m.AllLabels()
+	var open summary
+	if Approval.In(labels) {
+		open, err = p.Known.of(src, now)
+	}
 	for _, reason := range Reasons {
-		if !reason.In(labels) {
+		var since time.Time
+		if reason.In(labels) {
+			since = reason.since(m)
+		}
+		switch {
+		case reason == Approval && (open.settled || !open.asked.IsZero()): // each request writes the label again
+			since = open.asked
+		case reason == Failed:
+			since = earlier(since, open.failed)
+		}
+		if since.IsZero() {
 			continue
 		}
-		since, total := reason.since(m), p.Totals[reason]
-		if reason == Approval {
-			var asked time.Time
-			var settled bool
-			asked, settled, err = p.Known.firstAsked(src)
-			if settled {
-				continue
-			}
-			if !asked.IsZero() { // each request writes the label again
-				since = asked
-			}
-		}
-		if w.Reasons == nil || since.Before(w.Since) {
-			w.Since = since
-		}
+		total := p.Totals[reason]
 		total.Count++
 		if total.Oldest == nil || since.Before(*total.Oldest) {
 			total.Oldest = &since
 		}
-		w.Reasons, p.Totals[reason] = append(w.Reasons, reason), total
+		w.Since, w.Reasons, p.Totals[reason] = earlier(w.Since, since), append(w.Reasons, reason), total
 	}
 	if w.Reasons != nil {
 		p.Waiting, p.Count = append(p.Waiting, w), p.Count+1

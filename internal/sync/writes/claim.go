@@ -7,6 +7,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/approvals"
 	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/sync/arbiter"
 	"github.com/causeway-sync/causeway/protocol"
@@ -60,6 +61,9 @@ func (w Write) lookUpClaim(h Host, do *session.ClaimTool) (ask protocol.ClaimAsk
 			return err
 		}
 		settled, err = tool.CheckClaim(do)
+		if err == nil { // the core remembers its grants, so it must not be asked for a call that may not run
+			_, err = withVerdicts(r, w.Cmd, func(v *views.Verdicts) (*approvals.Approval, error) { return v.CheckClaim(&tool, do) })
+		}
 		if settled || err != nil || do.Over != nil {
 			return err
 		}
@@ -67,6 +71,15 @@ func (w Write) lookUpClaim(h Host, do *session.ClaimTool) (ask protocol.ClaimAsk
 		return err
 	})
 	return ask, settled, err
+}
+
+// withVerdicts reads an approval of a command's session as it is stored. The commit judges the deadline.
+func withVerdicts(r session.Reader, cmd session.Command, read func(*views.Verdicts) (*approvals.Approval, error)) (*approvals.Approval, error) {
+	m, err := session.ShownHead(r, cmd.Space, cmd.Session)
+	if err != nil {
+		return nil, err
+	}
+	return read(views.VerdictsOf(&session.Source{Reader: r, Space: cmd.Space, Session: cmd.Session, Head: m}, time.Time{}))
 }
 
 // arbitrate asks the core and carries out its verdict.

@@ -219,6 +219,13 @@ func answerTool(r session.Reader, cmd session.Command, w session.Written) (*view
 		return nil, nil
 	}
 	t, err := views.ToolOfOp(r, &w.Ops[0])
+	if do, claims := cmd.Do.(session.ClaimTool); claims && err == nil && t.Status == views.ToolClaimed {
+		var a *approvals.Approval
+		a, err = withVerdicts(r, cmd, func(v *views.Verdicts) (*approvals.Approval, error) { return v.OfClaim(&do) })
+		if a != nil {
+			t.Arguments = a.DecidedArguments()
+		}
+	}
 	return &t, err
 }
 

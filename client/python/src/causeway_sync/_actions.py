@@ -4,7 +4,11 @@
 ACTIONS: dict[str, str] = {
     "actor_not_allowed": "give_up",
     "already_decided": "give_up",
+    "approval_differs": "give_up",
+    "approval_ended": "give_up",
     "approval_not_found": "ask_others",
+    "approval_refused": "give_up",
+    "approval_waits": "give_up",
     "bad_header": "give_up",
     "bad_name": "give_up",
     "bad_query": "give_up",
@@ -115,7 +119,11 @@ BLAMES_WRITE: frozenset[str] = frozenset(
     {
         "actor_not_allowed",
         "already_decided",
+        "approval_differs",
+        "approval_ended",
         "approval_not_found",
+        "approval_refused",
+        "approval_waits",
         "bad_header",
         "bad_name",
         "bad_query",

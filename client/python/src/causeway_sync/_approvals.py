@@ -8,7 +8,7 @@ from ._errors import Problem
 from ._session import SessionCalls
 
 type Verdict = Literal["approve", "change", "refuse"]
-type State = Literal["ran", "refused", "dropped"]
+type State = Literal["ran", "unknown", "handed", "refused", "dropped"]
 
 # The tool of a claim that names a call and its message. A site that stored the call during a cut decides such a claim.
 CALL_CLAIM = "langgraph.call"
@@ -34,9 +34,17 @@ class Decision(TypedDict):
 class Outcome(TypedDict):
     """What came of an approval."""
 
-    state: State
+    state: State | Literal["expired"]
     arguments: NotRequired[Any]  # with which the tool ran
     at: NotRequired[str]
+
+
+class Note(TypedDict):
+    """A grant of the call, or the failure to carry out its decision."""
+
+    reason: NotRequired[str]  # of a failure: what to change
+    at: str
+    node: str
 
 
 class Approval(TypedDict):
@@ -48,9 +56,12 @@ class Approval(TypedDict):
     arguments: NotRequired[Any]  # as the model proposed them
     question: NotRequired[Any]
     asked_at: str
+    deadline: NotRequired[str]  # from then on the call is neither decided nor granted
     status: Literal["waiting", "decided", "closed"]
     decision: NotRequired[Decision]  # the one that counts
     decisions: NotRequired[list[Decision]]  # several, if sites decided during a cut
+    granted: NotRequired[Note]  # the first claim that a node has granted
+    failure: NotRequired[Note]
     outcome: NotRequired[Outcome]
     redacted: NotRequired[bool]
 
@@ -87,12 +98,24 @@ def refusal_text(approval: Approval) -> str:
 
 
 def read(calls: SessionCalls, open: bool) -> Steps[list[Approval]]:
-    page: dict[str, list[Approval]] = yield from calls.ask("GET", "approvals", query={"open": "true" if open else None})
-    return page["approvals"]
+    found: list[Approval] = []
+    query = {"open": "true" if open else None}
+    while True:
+        page: dict[str, Any] = yield from calls.ask("GET", "approvals", query=query)
+        found += page["approvals"]
+        if "next" not in page:
+            return found
+        query = {**query, "after": page["next"]}
 
 
-def ask(calls: SessionCalls, call: str, **fields: Any) -> Steps[Approval]:
-    return calls.ask("PUT", "tools", call, "approval", body=_given(fields))
+def ask(calls: SessionCalls, call: str, within: float | None = None, **fields: Any) -> Steps[Approval]:
+    """``within`` is the time until the deadline, in seconds."""
+    deadline = None if within is None else f"{within:.3f}s"
+    return calls.ask("PUT", "tools", call, "approval", body=_given({**fields, "within": deadline}))
+
+
+def fail(calls: SessionCalls, call: str, reason: str, message: str | None) -> Steps[Approval]:
+    return calls.ask("POST", "tools", call, "failure", body=_given({"reason": reason, "message": message}))
 
 
 def decide(calls: SessionCalls, call: str, verdict: Verdict, **fields: Any) -> Steps[Approval]:

@@ -164,9 +164,13 @@ class AsyncSession:
         arguments: Any = None,
         message: str | None = None,
         question: Any = None,
+        within: float | None = None,
     ) -> Approval:
         fields = {"tool": tool, "arguments": arguments, "message": message, "question": question}
-        return await self._run(_approvals.ask(self._calls, call, **fields))
+        return await self._run(_approvals.ask(self._calls, call, within, **fields))
+
+    async def fail_approval(self, call: str, reason: str, *, message: str | None = None) -> Approval:
+        return await self._run(_approvals.fail(self._calls, call, reason, message))
 
     async def close_approval(
         self, call: str, state: State, arguments: Any = None, *, message: str | None = None

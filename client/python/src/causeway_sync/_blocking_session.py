@@ -219,10 +219,18 @@ class Session:
         arguments: Any = None,
         message: str | None = None,
         question: Any = None,
+        within: float | None = None,
     ) -> Approval:
-        """Puts a call on the waiting list, as the adapters do. Asking again changes nothing."""
+        """Puts a call on the waiting list, as the adapters do. Asking again changes nothing.
+
+        After ``within`` seconds the call is neither decided nor granted.
+        """
         fields = {"tool": tool, "arguments": arguments, "message": message, "question": question}
-        return self._run(_approvals.ask(self._calls, call, **fields))
+        return self._run(_approvals.ask(self._calls, call, within, **fields))
+
+    def fail_approval(self, call: str, reason: str, *, message: str | None = None) -> Approval:
+        """Says why a decision cannot be carried out. The approval stays open, and the session is listed as failed."""
+        return self._run(_approvals.fail(self._calls, call, reason, message))
 
     def close_approval(self, call: str, state: State, arguments: Any = None, *, message: str | None = None) -> Approval:
         """Stores what came of an approval, and takes it off the waiting list."""

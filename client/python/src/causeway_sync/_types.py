@@ -178,6 +178,7 @@ class Tool(TypedDict):
     result: NotRequired[Any]
     failed: NotRequired[bool]
     message: NotRequired[str]  # id of the message that has the result, if the call was not completed in the ledger
+    arguments: NotRequired[Any]  # of a call with an approval: run it only with these
     again: NotRequired[bool]
     """You had claimed it before and not completed it: look whether the side effect took place."""
 
@@ -189,6 +190,7 @@ class ModelPage(TypedDict):
     system: NotRequired[Any]
     system_left_out: NotRequired[int]  # how many system messages the page lacks
     open: NotRequired[list[dict[str, Any]]]
+    held: NotRequired[list[dict[str, Any]]]  # the calls that an approval keeps from running
     last_role: NotRequired[str]
     missing_files: NotRequired[list[str]]
     tokens: NotRequired[int]

@@ -23,6 +23,7 @@ class WaitingSession(TypedDict):
     since: str
     labels: dict[str, str]
     approvals: NotRequired[list[Approval]]  # those without an outcome
+    more_approvals: NotRequired[bool]  # the page had no room for all
 
 
 class WaitingPage(TypedDict):

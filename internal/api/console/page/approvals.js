@@ -11,7 +11,14 @@ const DRAFTS = "approval/"; // begins the names of the drafts
 const LONG = 1000; // characters from which a value gets a scroll bar
 const SHORT = 200; // characters of arguments that the question before a decision repeats
 const verdicts = { approve: "Approved", change: "Approved with changes", refuse: "Refused" };
-const outcomes = { ran: "It was run", refused: "It was not run", dropped: "It was dropped" };
+const outcomes = {
+  ran: "It was run",
+  unknown: "It was begun, and nobody knows how it ended",
+  handed: "The decision was handed to the program",
+  refused: "It was not run",
+  dropped: "It was dropped",
+  expired: "Its time ran out, so it was not run",
+};
 
 const pathOf = (/** @type {Place} */ { space, id }) => `spaces/${encodeURIComponent(space)}/sessions/${encodeURIComponent(id)}`;
 const nameOf = (/** @type {Approval} */ { message = "", call }) => `${DRAFTS}${encodeURIComponent(message)}/${encodeURIComponent(call)}`;
@@ -32,7 +39,13 @@ export class Approvals {
 
   /** Reads the record of a conversation. @param {Place} place @returns {Promise<Approval[]>} */
   async read(place) {
-    const { approvals } = await this.#app.ask(`${pathOf(place)}/approvals`, { missing: "mark" }, { reviver: keepNumbers });
+    const approvals = [];
+    let after;
+    do {
+      const page = await this.#app.ask(`${pathOf(place)}/approvals`, { missing: "mark", ...(after && { after }) }, { reviver: keepNumbers });
+      approvals.push(...page.approvals);
+      after = page.next;
+    } while (after);
     this.dropUsedDrafts(place, approvals);
     return approvals;
   }
@@ -74,17 +87,39 @@ export class Approvals {
    * @param {Approval} approval
    */
   draw(place, title, approval) {
-    const { tool, question, arguments: proposed, asked_at: asked, redacted } = approval;
+    const { tool, question, arguments: proposed, asked_at: asked, deadline, redacted } = approval;
     return h(
       "div",
       { key: nameOf(approval), className: `approval ${approval.status}`, tabIndex: -1 },
-      h("p", {}, h("b", {}, tool ? `⚙ ${tool}` : "A question"), h("small", {}, " · asked at ", moment(asked))),
+      h("p", {}, h("b", {}, tool ? `⚙ ${tool}` : "A question"), h("small", {}, " · asked at ", moment(asked), deadline && [" · valid until ", moment(deadline)])),
       redacted && h("p", { className: "soft" }, "The details were removed."),
       typeof question === "string" ? h("p", {}, question) : drawValue("Question", question),
       drawValue("Proposed arguments", proposed),
       lacksValue(approval) && h("p", { className: "warn note" }, "A part of this approval has not come to this node yet."),
       h("div", { key: "record", role: "status" }, drawDecisions(approval), drawOutcomes(approval)),
+      this.#drawFailure(place, title, approval),
       this.#drawOwnPart(place, title, approval),
+    );
+  }
+
+  /** Says why the agent cannot carry out the decision, and lets staff give the call up. @param {Place} place @param {string} title @param {Approval} approval */
+  #drawFailure(place, title, approval) {
+    const { failure, outcome, call, message, tool = "the question" } = approval;
+    if (!failure || outcome) return undefined;
+    const { client, outbox } = this.#app,
+      path = `/v1/${pathOf(place)}/tools/${encodeURIComponent(call)}/outcome`,
+      write = { type: "decide", method: "POST", path, body: { state: "dropped", message }, space: place.space, session: place.id };
+    const drop = async () => {
+      focusCard();
+      await outbox.send(`Drop ${tool}`, (options) => client.write({ ...write, ...options }));
+      this.#changed?.();
+    };
+    return h(
+      "div",
+      { key: "failure", className: "card warn" },
+      h("p", {}, h("b", {}, "The agent cannot carry this out. "), failure.reason),
+      this.#app.rights(place.space, place.id).reply &&
+        this.#app.button("Drop …", drop, { key: `drop ${pathOf(place)}${nameOf(approval)}`, confirm: `Drop ${tool} in “${title}”? It will not run.` }),
     );
   }
 
@@ -174,6 +209,7 @@ const focusCard = () => /** @type {HTMLElement} */ (document.activeElement.close
 /** Says why the person cannot decide, if that is so. @param {Approval} approval @param {string} state @param {{ reply: boolean }} rights */
 function obstacleTo({ decision, outcome }, state, rights) {
   if (decision) return `${decision.by || "Somebody"} decided first, at ${decision.node}.`;
+  if (outcome?.state === "expired") return "Nobody decided in time.";
   if (outcome) return "The approval was closed without a decision.";
   if (state === "ended") return "Nobody decided before the conversation ended.";
   if (!rights.reply) return "Your token does not allow decisions here.";
@@ -233,11 +269,13 @@ function drawDecisions({ decision: counting, decisions }) {
 }
 
 /** The arguments of a run are shown where they are not the approved ones. @param {Approval} approval */
-function drawOutcomes({ arguments: proposed, decision, outcome, other_outcomes: others = [] }) {
+function drawOutcomes({ arguments: proposed, decision, granted, failure, outcome, other_outcomes: others = [] }) {
+  if (!outcome && failure) return undefined;
+  if (!outcome && granted) return h("p", { className: "soft" }, `An agent has taken the call · at ${granted.node} · `, moment(granted.at));
   if (!outcome) return decision && h("p", { className: "soft" }, "The agent has not acted on the decision yet.");
   const approved = exactText(decision?.arguments ?? proposed ?? null);
   return [outcome, ...others].map(({ state, node, at, arguments: ran }) => [
-    h("p", { className: "soft" }, outcomes[state], at && [` · at ${node} · `, moment(at)]),
+    h("p", { className: "soft" }, outcomes[state], node && ` · at ${node}`, at && [" · ", moment(at)]),
     exactText(ran ?? null) !== approved && drawValue("Arguments of the run", ran),
   ]);
 }

@@ -106,5 +106,6 @@ function row(one, previews, cards) {
     preview && lastMessage(preview),
     h("p", { className: "soft" }, h("b", {}, `for ${span(since(one.since))}`), " · since ", moment(one.since), ` · in ${one.space}`),
     cards,
+    one.more_approvals && h("p", { className: "soft" }, "Open the conversation to see its other approvals."),
   );
 }

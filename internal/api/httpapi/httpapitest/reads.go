@@ -123,8 +123,8 @@ func (s *Service) Tool(_ context.Context, space, id string, do session.ClaimTool
 }
 
 // Approvals lists those of a session.
-func (s *Service) Approvals(_ context.Context, space, id string, open bool) ([]approvals.Approval, error) {
-	return read(s, func(r session.Reader) ([]approvals.Approval, error) { return approvals.List(r, space, id, open) })
+func (s *Service) Approvals(_ context.Context, space, id string, q approvals.Query) (approvals.Page, error) {
+	return read(s, func(r session.Reader) (approvals.Page, error) { return approvals.List(r, space, id, q) })
 }
 
 // Changes lists them and waits for more.

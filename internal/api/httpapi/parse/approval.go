@@ -1,7 +1,7 @@
 package parse
 
 import (
-	"cmp"
+	"slices"
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi/problem"
 	"github.com/causeway-sync/causeway/internal/session"
@@ -10,7 +10,7 @@ import (
 
 // Approval reads the request for an approval.
 func Approval(b []byte) (session.RecordApproval, error) {
-	do, details, err := approvalStep(b, "tool", "question")
+	do, details, err := approvalStep(b, "arguments", "tool", "question", "within")
 	if err == nil && do.Tool == "" && details.Question == nil {
 		err = problem.New("invalid_body", "tool and question are missing; want one of them").At("tool")
 	}
@@ -20,7 +20,7 @@ func Approval(b []byte) (session.RecordApproval, error) {
 
 // Decision reads the decision of an approval.
 func Decision(b []byte) (session.RecordApproval, error) {
-	do, details, err := approvalStep(b, "verdict", "reason")
+	do, details, err := approvalStep(b, "arguments", "verdict", "reason")
 	switch {
 	case err != nil:
 	case !do.Step.Decides():
@@ -35,17 +35,27 @@ func Decision(b []byte) (session.RecordApproval, error) {
 
 // Outcome reads the outcome of an approval.
 func Outcome(b []byte) (session.RecordApproval, error) {
-	do, _, err := approvalStep(b, "state", "")
-	if err == nil && !do.Step.Closes() {
-		err = problem.New("invalid_body", "state is %.40q, want ran, refused or dropped", do.Step).At("state")
+	do, _, err := approvalStep(b, "arguments", "state")
+	if err == nil && (!do.Step.Closes() || do.Step == session.StepExpired) {
+		err = problem.New("invalid_body", "state is %.40q, want ran, unknown, handed, refused or dropped", do.Step).At("state")
 	}
 	return do, err
 }
 
-// approvalStep reads the members that all steps may have, and two further ones. A member that is null counts as absent.
-func approvalStep(b []byte, first, second string) (do session.RecordApproval, details approvals.Details, err error) {
+// Failure reads why the decision of an approval cannot be carried out.
+func Failure(b []byte) (session.RecordApproval, error) {
+	do, details, err := approvalStep(b, "reason")
+	if err == nil && len(details.Reason) <= len(`""`) {
+		err = problem.New("invalid_body", "reason is missing; say what has to be changed").At("reason")
+	}
+	do.Step = session.StepFailure
+	return do, err
+}
+
+// approvalStep reads the member message, and those of a step. A member that is null counts as absent.
+func approvalStep(b []byte, members ...string) (do session.RecordApproval, details approvals.Details, err error) {
 	err = Object(b, func(rd Reader, name string, v []byte) (err error) {
-		if name != "message" && name != "arguments" && name != first && name != cmp.Or(second, first) {
+		if name != "message" && !slices.Contains(members, name) {
 			return UnknownField(name)
 		}
 		if string(v) == "null" {
@@ -60,6 +70,11 @@ func approvalStep(b []byte, first, second string) (do session.RecordApproval, de
 			details.Arguments, err = rd.Value(v, name)
 		case "question":
 			details.Question, err = rd.Value(v, name)
+		case "within":
+			do.Within, err = rd.ttl(v, name)
+			if err == nil && do.Within == 0 {
+				err = problem.New("invalid_body", "within is 0; leave it out for an approval without a deadline").At(name)
+			}
 		case "reason":
 			_, err = rd.String(v, name)
 			details.Reason = v

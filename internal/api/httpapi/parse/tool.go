@@ -9,10 +9,6 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// answerTool is the tool that the clients' serve claims to take a question. A cut-off site must go on answering, and two
-// answers to one question merge into one, so its claims fall back by default.
-const answerTool = "causeway.answer"
-
 // Claim reads the claim of a tool call. actor is the executor if the body names none.
 func Claim(b []byte, call, actor string) (session.ClaimTool, error) {
 	do := session.ClaimTool{Call: call}
@@ -32,6 +28,10 @@ func Claim(b []byte, call, actor string) (session.ClaimTool, error) {
 		case "fallback":
 			do.Fallback, err = rd.Bool(v, name)
 			do.CoreOnly = !do.Fallback
+		case "approval":
+			do.Approval, err = rd.approvalName(v, name)
+		case "decides":
+			do.Decides, err = rd.Bool(v, name)
 		default:
 			err = UnknownField(name)
 		}
@@ -40,7 +40,8 @@ func Claim(b []byte, call, actor string) (session.ClaimTool, error) {
 	if err != nil {
 		return do, err
 	}
-	if do.Tool == answerTool && !do.CoreOnly {
+	// A cut-off site must go on answering, and two answers to one question merge into one.
+	if do.Tool == session.AnswerTool && !do.CoreOnly {
 		do.Fallback = true
 	}
 	do.By = cmp.Or(do.By, actor)
@@ -53,6 +54,24 @@ func Claim(b []byte, call, actor string) (session.ClaimTool, error) {
 		return do, problem.New("invalid_body", "arguments go with tool").At("arguments")
 	}
 	return do, nil
+}
+
+func (rd Reader) approvalName(v []byte, at string) (name session.ApprovalName, _ error) {
+	err := rd.Members(v, at, func(member string, v []byte) (err error) {
+		switch member {
+		case "call":
+			name.Call, err = rd.String(v, at+".call")
+		case "message":
+			name.Message, err = rd.String(v, at+".message")
+		default:
+			err = UnknownField(at + "." + member)
+		}
+		return err
+	})
+	if err == nil && name.Call == "" {
+		err = problem.New("invalid_body", "%s.call is missing", at).At(at + ".call")
+	}
+	return name, err
 }
 
 func (rd Reader) claimID(v []byte, at string) (*vclock.Dot, error) {

@@ -17,6 +17,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/approvals"
 	"github.com/causeway-sync/causeway/internal/session/views"
 )
 
@@ -34,8 +35,9 @@ type Problem struct {
 	Hint   string   `json:"hint,omitempty" doc:"what the operator can do"`
 	Docs   string   `json:"docs,omitempty" doc:"the place in the manual that explains the code"`
 
-	Tool    *views.Tool      `json:"tool,omitempty" doc:"who has claimed the tool call"`
-	Regions []region.Address `json:"regions,omitempty" doc:"that serve the space"`
+	Tool     *views.Tool         `json:"tool,omitempty" doc:"who has claimed the tool call"`
+	Approval *approvals.Approval `json:"approval,omitempty" doc:"that keeps the tool call from running"`
+	Regions  []region.Address    `json:"regions,omitempty" doc:"that serve the space"`
 
 	allow string
 	wait  time.Duration // for Retry-After
@@ -127,7 +129,7 @@ func From(err error) *Problem {
 		p.Regions = e.Regions
 	}
 	if t, ok := errors.AsType[*views.ToolError](err); ok {
-		p.Tool = &t.Tool
+		p.Tool, p.Approval = &t.Tool, t.Approval
 	}
 	if l, ok := errors.AsType[*session.LimitError](err); ok {
 		p.Field, p.Limit = l.What, l.Max
