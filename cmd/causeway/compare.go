@@ -81,8 +81,9 @@ func (s *side) repair(ctx context.Context, space, id string, ours, other service
 	return s.c.Do(ctx, client.Call{Method: http.MethodPost, Path: path, Body: body}, nil)
 }
 
-// ordersDiffer reports whether two nodes list messages in different orders. A node of 0.8.0 sends no digest of the order, which
-// [compared] reports.
+// ordersDiffer reports whether two nodes list messages in different orders.
+//
+// Shim for 0.8.0: a node of that release sends no digest of the order, which [compared] reports.
 func ordersDiffer(a, b string) bool { return a != "" && b != "" && a != b }
 
 // showAlike reports whether both nodes could read their sessions, and have the same state and order.

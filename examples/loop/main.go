@@ -1,4 +1,4 @@
-// Command loop is an agent of sixty lines with a real model: it answers the last
+// Command loop is a small agent with a real model: it answers the last
 // message of a session and runs the tools that the model calls, each once, however
 // often it is killed and started again. The conversation is all its memory.
 //
@@ -9,10 +9,12 @@ package main
 
 import (
 	"context"
+	"errors"
 	"flag"
 	"log"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"github.com/causeway-sync/causeway/client"
 	"github.com/causeway-sync/causeway/session"
@@ -66,6 +68,9 @@ func answer(ctx context.Context, s *client.Session, m model, errands string) err
 		if len(page.Open) > 0 {
 			page, err = s.ModelView(ctx, query) // with the results
 			continue
+		}
+		if slices.ContainsFunc(page.Held, func(call session.OpenCall) bool { return call.Status == "waiting" }) {
+			return errors.New("a tool call waits for its approval; run again after the decision")
 		}
 		said, err := m.ask(ctx, page)
 		if err != nil {

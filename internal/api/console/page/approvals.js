@@ -180,7 +180,7 @@ export class Approvals {
         ),
         h("p", { key: "fault", className: "danger note", role: "status" }, fault),
       ],
-      h("input", { key: "reason", name: "reason", ariaLabel: "Reason", placeholder: "Reason (optional)", autocomplete: "off", value: reason, oninput }),
+      h("input", { key: "reason", name: "reason", ariaLabel: "Reason", placeholder: "Reason (optional; the customer can read it)", autocomplete: "off", value: reason, oninput }),
       isWhole && decision && button(decision.verdict === "change" ? "Approve changed" : "Approve", decision),
       isWhole && h("button", { key: "edit", onclick: toggle }, edited === undefined ? "Change" : "Undo changes"),
       button("Refuse", { verdict: "refuse" }, "danger"),
