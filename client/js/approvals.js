@@ -12,6 +12,8 @@ export const PATIENCE = 600_000; // ms after which a program that has begun a de
 export const UNKNOWN = "This call was not run here, because it was begun before. Its outcome is not known.";
 export const OFFLINE = "This call was not run, because the site is offline. Try again later.";
 export const REFUSED = "A reviewer refused this call, so it was not run.";
+export const ENDED = "This call was not run, because its approval has ended.";
+export const WAITS = "This call was not run, because it waits for a reviewer.";
 export const UNSUPPORTED = "This call was not run, because the reviewer's decision cannot be applied to it.";
 
 /**

@@ -17,6 +17,8 @@ CALL_CLAIM = "langgraph.call"
 REFUSED = "A reviewer refused this call, so it was not run."
 OFFLINE = "This call was not run, because the site is offline. Try again later."
 BEGUN = "This call was not run here, because it was begun before. Its outcome is not known."
+ENDED = "This call was not run, because its approval has ended."
+WAITS = "This call was not run, because it waits for a reviewer."
 UNSUPPORTED = "This call was not run, because the reviewer's decision cannot be applied to it."
 
 
