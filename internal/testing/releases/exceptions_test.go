@@ -21,7 +21,7 @@ type exception struct{ version, with, id string }
 // exceptions reads exceptionsFile. Each heading must name a release and give a reason, and each test must belong to a suite.
 func exceptions(t *testing.T) (all []exception) {
 	t.Helper()
-	heading := regexp.MustCompile(`^(break|private|request|answer) (\S+) (` + todaysNodes + `|` + todaysClients + `): \S`)
+	heading := regexp.MustCompile(`^(break|private|request|answer|library) (\S+) (` + todaysNodes + `|` + todaysClients + `): \S`)
 	var e exception
 	for line := range strings.Lines(string(readFile(t, exceptionsFile))) {
 		e.id = strings.TrimSpace(line)
