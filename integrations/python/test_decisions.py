@@ -12,8 +12,7 @@ from typing import Any
 import pytest
 from agents import Agent, Runner, function_tool
 from agents.testing import ScriptedModel, assistant_message, function_call
-from causeway_sync import AsyncClient, Client, Problem
-from causeway_sync._agent_runs import Runs
+from causeway_sync import AsyncClient, Client, Problem, _gate
 from causeway_sync.langgraph import CausewaySaver, GraphHandler, StaleResume, ToolClaims
 from causeway_sync.openai_agents import CausewaySession
 from langchain.agents.middleware import HumanInTheLoopMiddleware, wrap_tool_call
@@ -335,7 +334,7 @@ def test_at_a_cut_off_site_only_a_claimed_tool_waits(name: str) -> None:
 
 
 @contextmanager
-def refused_elsewhere(name: str, call: str, claimer: type, method: str) -> Iterator[None]:
+def refused_elsewhere(name: str, call: str, claimer: Any, method: str) -> Iterator[None]:
     """The first site approves during a cut, and gets the other site's refusal just as it claims the call."""
     waiting(name, site=1)
     with ExitStack() as cut, pytest.MonkeyPatch.context() as patch:
@@ -344,9 +343,9 @@ def refused_elsewhere(name: str, call: str, claimer: type, method: str) -> Itera
         CLIENTS[1].session(name).decide(call, "refuse")
         claim = getattr(claimer, method)
 
-        def after_cut(*arguments: Any) -> Any:
+        def after_cut(*arguments: Any, **options: Any) -> Any:
             cut.close()
-            return claim(*arguments)
+            return claim(*arguments, **options)
 
         patch.setattr(claimer, method, after_cut)
         yield
@@ -531,7 +530,7 @@ async def test_the_agents_sdk_runs_no_tool_again_after_a_failure(name: str) -> N
 async def test_the_agents_sdk_heeds_a_refusal_that_comes_with_the_claim(name: str) -> None:
     ward = Ward(name, DONE)
     await ward.pause()
-    with refused_elsewhere(name, "c1", Runs, "_claim"):
+    with refused_elsewhere(name, "c1", _gate, "claim_run"):
         assert (await ward.resume(claim=["order"]), ward.ran, record(name)[0][2]) == ("done", [], "refused")
 
 

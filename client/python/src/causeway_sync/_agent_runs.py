@@ -2,31 +2,46 @@
 
 import hashlib
 import json
-import secrets
-import time
 from collections.abc import Callable, Collection
 from contextlib import suppress
 from dataclasses import dataclass, replace
+from functools import partial
 from typing import Any
 
-from agents import Agent, RunConfig, Runner, RunResult, RunResultStreaming, RunState, ToolApprovalItem
+from agents import (
+    Agent,
+    FunctionTool,
+    RunConfig,
+    Runner,
+    RunResult,
+    RunResultStreaming,
+    RunState,
+    ToolApprovalItem,
+    ToolInputGuardrailTripwireTriggered,
+)
 from agents.memory import Session
 
-from . import _approvals
-from ._agent_state import ItemGone, restored, with_references
-from ._approvals import BEGUN, CALL_CLAIM, UNSUPPORTED, Approval, ClaimAwaited, State, refusal_text, verdict_of
+from . import _approvals, _gate
+from ._agent_gate import Gate, Halted, Passage, install
+from ._agent_state import ItemGone, find_call, is_answered, restored, with_references
+from ._approvals import Approval, ClaimAwaited, State, arguments_to_run, verdict_of
 from ._both import Both
 from ._core import Steps
 from ._errors import CausewayError, Problem
+from ._gate import Ruling
 from ._homes import MISSING, Home
 from ._session import SessionCalls
-from ._takeover import moment, taken_over
+from ._takeover import taken_over
 from ._turn import is_serving
-from ._types import Tool
 
 KEY = "paused_run"  # in the metadata of the last calling message, which a customer's token cannot edit
 OUTDATED = "This call was not run, because messages were removed from the conversation while it waited."
-UNUSED = "unused"  # the result of a claim under which nothing has run
+
+# The reasons of failures. Customers can read them.
+NO_TOOL = "The agent lacks this tool. Give resume the agent that has paused."
+SAME_ID = "Two calls of the run have this id, so the decision cannot be tied to one. Drop the approval."
+NOT_APPLICABLE = "The SDK cannot run this call with the decided arguments. Drop the approval."
+RUN_FAILED = "The run failed before it reached the tool. Mend the error that resume has raised."
 
 Items = list[tuple[str, Any]]  # with the ids of their messages
 
@@ -37,30 +52,20 @@ class _Silenced(Exception):
 
 @dataclass(frozen=True)
 class Paused:
-    """A run whose approvals are all decided."""
+    """A run whose approvals are all decided or closed."""
 
-    state: Any  # None if its message was removed
+    name: str
+    holder: str  # the message that has the state
+    state: Any  # None if messages of the run were removed, or its calls have outputs
     approvals: dict[str, Approval]  # by the id of the call
-    silenced: bool
+    answered: bool  # an earlier attempt, or the program itself, has stored outputs
 
 
 class Runs:
     def __init__(self, session: Session, both: Both, home: Home, read: Callable[[], Steps[tuple[Items, str]]]) -> None:
         self.session, self.both, self.home, self.read = session, both, home, read
-        self.changes: dict[str, Any] = {}  # the arguments of the changed calls that are running
 
-    def with_note(self, item: dict[str, Any]) -> dict[str, Any]:
-        """The result of a changed call tells later runs its arguments. The stored call keeps the model's."""
-        if item.get("type") != "function_call_output" or item["call_id"] not in self.changes:
-            return item
-        arguments, output = json.dumps(self.changes.pop(item["call_id"]), ensure_ascii=False), item["output"]
-        note = f"A reviewer changed this call. It ran with the arguments {arguments}.\n"
-        return {
-            **item,
-            "output": note + output if isinstance(output, str) else [{"type": "input_text", "text": note}, *output],
-        }
-
-    def pause(self, result: RunResult | RunResultStreaming) -> Steps[list[Approval]]:
+    def pause(self, result: RunResult | RunResultStreaming, within: float | None) -> Steps[list[Approval]]:
         if not result.interruptions:
             return []
         calls, (items, _) = (yield from self.home.locate()), (yield from self.read())
@@ -72,182 +77,233 @@ class Runs:
         callers = [id for id, item in items if item.get("type", "").endswith(("_call", "_approval_request"))]
         if not callers:
             raise ValueError("the session lacks the call that needs an approval: give this session to the run")
-        holder = _find(items, ids[-1])[0] or callers[-1]  # the call of an agent that runs as a tool is not stored
+        messages = [_message_of(item, items) for item in result.interruptions]
+        holder = messages[-1] or callers[-1]
         # The state comes first, so that whoever gets a decision can resume.
         stored: dict[str, Any] = yield from calls.ask("GET", "messages", holder)
         yield from calls.edit_message(holder, stored.get("content"), {**(stored.get("metadata") or {}), KEY: run})
         question = {"run": name, "message": holder}
         approvals = []
-        for call, item in zip(ids, result.interruptions, strict=True):
-            message, _ = _find(items, call)
+        for call, message, item in zip(ids, messages, result.interruptions, strict=True):
             fields = {"tool": item.name, "arguments": _arguments_of(item), "message": message}
             named = call if message else f"{call}.{name}"
-            approvals.append((yield from _approvals.ask(calls, named, question=question, **fields)))
+            approvals.append((yield from _approvals.ask(calls, named, within, question=question, **fields)))
         return approvals
 
-    async def resume(
-        self, agent: Agent[Any], claim: Collection[str], patience: float, options: dict[str, Any]
-    ) -> RunResult | None:
-        run = self.both.run_async
-        if not (paused := await run(self._decided())):
-            return None
-        state = await self._state_of(agent, paused, options.get("context"))
-        try:
-            tool, begun = await run(self._claim(paused, claim, patience))
-        except ClaimAwaited:
-            if is_serving():
-                raise
-            return None
-        if not tool:
-            return None
-        try:
-            latest = await run(self._read_again(paused))
-            if latest != paused:
-                paused, state = latest, await self._state_of(agent, latest, options.get("context"))
-            if begun or not state:
-                await self._answer_calls(paused, BEGUN if begun else OUTDATED)
-            result = await self._run(agent, paused, None if begun else state, options)
-            if result:
-                await run(self.pause(result))
-        except BaseException:
-            with suppress(CausewayError):  # the claim then lapses after `patience`
-                await run(self._complete(tool, "failed"))
-            raise
-        await run(self._close(paused, outdated=not state and not begun))
-        return result
-
-    def _decided(self) -> Steps[Paused | None]:
-        """The first run that can go on."""
+    def record_own_decisions(self, result: RunResult | RunResultStreaming) -> Steps[None]:
+        """Closes the approvals that the program has answered with `RunState.approve` or `RunState.reject`."""
+        if all(item.type != "tool_call_output_item" for item in result.new_items):
+            return
         calls = yield from self.home.locate()
-        try:
-            document = yield from calls.document()
-        except Problem as problem:
-            if problem.code in MISSING:
-                return None
-            raise
-        pending = yield from _approvals.read(calls, open=True)
-        decided = [one["question"] for one in pending if "decision" in one and _is_of_run(one)]
-        known = (yield from _approvals.read(calls, open=False)) if decided else []
-        for question in decided:
-            name = question["run"]
-            own = {one["call"].removesuffix(f".{name}"): one for one in known if one.get("question") == question}
-            if any(one["status"] == "waiting" for one in own.values()):
+        for approval in (yield from _approvals_of_runs(calls, open=True)):
+            call, message = approval["call"], approval.get("message")
+            approved = result.context_wrapper.is_tool_approved(approval.get("tool", ""), call)
+            if approved is None or "granted" in approval:
                 continue
-            text = (yield from _metadata_of(calls, question["message"])).get(KEY, "")
-            run: Any = json.loads(text) if _name_of(text) == name else {"calls": own, "state": None}
-            if own.keys() == set(run["calls"]):
-                return Paused(run["state"], own, bool(taken_over(document)))
+            if find_call((yield from self.read())[0], call, message)[1] is None:
+                continue
+            try:
+                yield from _approvals.decide(calls, call, "approve" if approved else "refuse", message=message)
+            except Problem as problem:
+                if problem.code not in ("already_decided", "approval_ended", "session_ended"):
+                    raise
+            yield from _gate.close(calls, approval, "handed" if approved else "refused")
+
+    async def resume(
+        self, agent: Agent[Any], claim: Collection[str], patience: float, within: float | None, options: dict[str, Any]
+    ) -> RunResult | None:
+        calls = await self.both.run_async(self.home.locate())
+        for paused in await self.both.run_async(self._decided(calls)):
+            passages = {call: Passage(one, one.get("tool") in claim) for call, one in paused.approvals.items()}
+            gate = Gate(self.both, calls, passages, patience)
+            if result := await self._attempt(agent, paused, gate, within, options):
+                return result
+            if gate.halt and gate.halt.kind == "no_arbiter" and gate.halt.problem and is_serving():
+                raise ClaimAwaited(gate.halt.problem, partial(_is_claimable, calls, paused, patience))
         return None
 
-    def _read_again(self, paused: Paused) -> Steps[Paused]:
-        calls, approvals = (yield from self.home.locate()), {}
-        for call, approval in paused.approvals.items():
-            approvals[call] = yield from _approvals.read_again(calls, approval)
-        return replace(paused, approvals=approvals)
+    def _decided(self, calls: SessionCalls) -> Steps[list[Paused]]:
+        """The runs that can go on, the oldest first."""
+        runs: dict[tuple[str, str], dict[str, Approval]] = {}
+        for one in (yield from _approvals_of_runs(calls, open=False)):
+            name = one["question"]["run"]
+            runs.setdefault((name, one["question"]["message"]), {})[one["call"].removesuffix(f".{name}")] = one
+        found = []
+        for (name, holder), own in runs.items():
+            is_open = any("outcome" not in one for one in own.values())
+            if any(one["status"] == "waiting" for one in own.values()) or not (is_open or _is_cut_short(own)):
+                continue
+            items, _ = yield from self.read()
+            outputs = (find_call(items, one["call"], one.get("message"))[1] for one in own.values())
+            answered = is_answered(items, holder) or any(output is not None for output in outputs)
+            text = "" if answered else (yield from _metadata_of(calls, holder)).get(KEY, "")
+            state = None
+            if _name_of(text) == name:
+                run = json.loads(text)
+                if own.keys() != set(run["calls"]):  # `pause` has yet to ask for the others
+                    continue
+                with suppress(ItemGone):
+                    state = restored(run["state"], items, _changes(own))
+            if is_open or state:
+                found.append(Paused(name, holder, state, own, answered))
+        return found
 
-    async def _state_of(self, agent: Agent[Any], paused: Paused, context: Any) -> RunState[Any, Any] | None:
-        """The SDK's state with the decisions, or None if the conversation of the run is gone."""
-        items, _ = await self.both.run_async(self.read())
-        if not paused.state or any(one["status"] == "closed" for one in paused.approvals.values()):
-            return None
+    async def _attempt(
+        self, agent: Agent[Any], paused: Paused, gate: Gate, within: float | None, options: dict[str, Any]
+    ) -> RunResult | None:
+        run, held, state = self.both.run_async, None, None
         try:
-            stored = restored(paused.state, items, _changes(paused))
-        except ItemGone:
+            if paused.state:
+                state = await RunState.from_json(agent, paused.state, context_override=options.get("context"))
+                if not await run(_prepare(state, gate)):
+                    return None
+            if not (held := await run(_hold(paused, gate))):
+                await run(gate.release(tools_ended=False))
+                return None
+            # If no attempt came before this one, outputs are from a program that has resumed the run itself.
+            is_foreign = paused.answered and "over" not in held.tool["claim"]
+            result = None if is_foreign else await self._run(agent, state, gate, options)
+        except Halted:
+            await run(self._abandon(paused, gate, held, None))
             return None
-        state = await RunState.from_json(agent, stored, context_override=context)
-        for item in state.get_interruptions():
-            approval = paused.approvals[_call_of(item)]
-            if verdict_of(approval) == "refuse":
-                state.reject(item, rejection_message=refusal_text(approval))
-            elif (item.name, _arguments_of(item)) == (approval.get("tool"), _approvals.arguments_to_run(approval)):
-                state.approve(item)
-            else:
-                state.reject(item, rejection_message=UNSUPPORTED)
-        return state
-
-    def _claim(self, paused: Paused, tools: Collection[str], patience: float) -> Steps[tuple[Tool | None, bool]]:
-        """The claim of a run, or None while another program has it, and whether the run was begun before."""
-        calls, first = (yield from self.home.locate()), paused.approvals[min(paused.approvals)]
-        strict = any(one.get("tool") in tools and verdict_of(one) != "refuse" for one in paused.approvals.values())
-        arguments, by = {"call": first["call"], "of": first.get("message", "")}, "agent-" + secrets.token_hex(8)
-        body = {"tool": CALL_CLAIM, "arguments": arguments, "by": by, "fallback": None if strict else True}
-
-        def claim(over: str | None) -> Steps[Tool]:
-            try:
-                return (yield from calls.claim("-", {**body, "over": over}, final="no_arbiter"))
-            except Problem as problem:
-                if problem.code == "no_arbiter":
-                    raise ClaimAwaited(problem, lambda: self._is_claimable(paused, tools, patience)) from None
-                if problem.code != "tool_claimed":
-                    raise
-                held: Tool = problem.body["tool"]
-                return held
-
-        tool, begun = (yield from claim(None)), False
-        held = tool.get("claim", {})
-        lapsed = tool.get("failed") or 0 < moment(held.get("at")) < time.time() - patience
-        if held.get("by") != by and lapsed:
-            tool, begun = (yield from claim(held["id"])), tool.get("result") != UNUSED
-        return tool if tool.get("claim", {}).get("by") == by else None, begun
-
-    def _is_claimable(self, paused: Paused, tools: Collection[str], patience: float) -> Steps[bool]:
-        try:
-            tool, begun = yield from self._claim(paused, tools, patience)
-        except ClaimAwaited:
-            return False
-        if tool:
-            yield from self._complete(tool, "failed" if begun else UNUSED)
-        return True
-
-    def _complete(self, tool: Tool, result: str) -> Steps[None]:
-        """Gives a claim up, so that the next resume can take it over."""
-        yield from (yield from self.home.locate()).complete(tool, result, True)
-
-    async def _answer_calls(self, paused: Paused, text: str) -> None:
-        """Gives a result to each stored call that has none, and runs nothing."""
-        items, _ = await self.both.run_async(self.read())
-        outputs: list[Any] = []
-        for call, approval in paused.approvals.items():
-            message, output = _find(items, call, approval.get("message"))
-            if message and output is None:
-                said = refusal_text(approval) if verdict_of(approval) == "refuse" else text
-                outputs.append({"type": "function_call_output", "call_id": call, "output": said})
-        await self.session.add_items(outputs)
+        except BaseException as error:
+            with suppress(CausewayError):  # the claims then lapse after `patience`
+                await run(self._abandon(paused, gate, held, error))
+            raise
+        await run(gate.release(tools_ended=True))
+        if result:
+            await run(self.pause(result, within))
+        await run(self._close(gate, is_foreign))
+        await run(gate.calls.complete(held.tool, "handled", False))
+        return result
 
     async def _run(
-        self, agent: Agent[Any], paused: Paused, state: RunState[Any, Any] | None, options: dict[str, Any]
+        self, agent: Agent[Any], state: RunState[Any, Any] | None, gate: Gate, options: dict[str, Any]
     ) -> RunResult | None:
         def silence(_: object) -> Any:
             raise _Silenced
 
-        if paused.silenced:
-            if not state:
-                return None
+        for passage in gate.passages.values():
+            # A call that may have run must get its outcome from the ledger, whatever the guardrails say today.
+            if "granted" in passage.approval or (state and not passage.tools and not passage.refusal):
+                await self.both.run_async(gate.ask(passage))
+        gate.check()
+        if silenced := taken_over(await self.both.run_async(gate.calls.document())):
             config = replace(options.get("run_config") or RunConfig(), call_model_input_filter=silence)
             options = {**options, "run_config": config}
-        self.changes = _changes(paused) if state else {}
-        try:
-            return await Runner.run(agent, state or [], session=self.session, **options)
-        except _Silenced:
-            return None
-        finally:
-            self.changes = {}
+        if not state:
+            await self._answer_calls(gate)
+            return None if silenced else await Runner.run(agent, [], session=self.session, **options)
+        for item in state.get_interruptions():
+            if refusal := gate.passages[_call_of(item)].refusal:
+                state.reject(item, rejection_message=refusal)
+            else:
+                state.approve(item)
+        with gate.open(), suppress(_Silenced):
+            return await Runner.run(agent, state, session=self.session, **options)
+        return None
 
-    def _close(self, paused: Paused, outdated: bool) -> Steps[None]:
-        calls, (items, _) = (yield from self.home.locate()), (yield from self.read())
-        for call, approval in paused.approvals.items():
-            output = str(_find(items, call, approval.get("message"))[1])
-            not_run = outdated or approval["status"] == "closed" or output.endswith((BEGUN, OUTDATED, UNSUPPORTED))
-            state: State = "refused" if verdict_of(approval) == "refuse" else "dropped" if not_run else "ran"
-            arguments = _approvals.arguments_to_run(approval) if state == "ran" else None
-            yield from _approvals.close(
-                calls, approval["call"], state, arguments=arguments, message=approval.get("message")
-            )
+    async def _answer_calls(self, gate: Gate) -> None:
+        """Gives a result to each stored call that has none, and runs nothing."""
+        items, _ = await self.both.run_async(self.read())
+        outputs: list[Any] = []
+        for call, passage in gate.passages.items():
+            message, output = find_call(items, call, passage.approval.get("message"))
+            if message and output is None:
+                outputs.append({"type": "function_call_output", "call_id": call, "output": passage.refusal or OUTDATED})
+        await self.session.add_items(outputs)
+
+    def _abandon(self, paused: Paused, gate: Gate, held: Ruling | None, error: BaseException | None) -> Steps[None]:
+        """Leaves the run to the next attempt. The approvals stay open, so that `serve` makes one."""
+        answered = is_answered((yield from self.read())[0], paused.holder)
+        yield from gate.release(tools_ended=answered)
+        if isinstance(error, Exception) and not isinstance(error, CausewayError) and not answered:
+            tripped = error.guardrail if isinstance(error, ToolInputGuardrailTripwireTriggered) else None
+            for passage in gate.passages.values():
+                if passage.stage != "outside" or passage.refusal:
+                    continue
+                if any(tripped in (tool.tool_input_guardrails or ()) for tool in passage.tools):
+                    yield from _gate.close(gate.calls, passage.approval, "dropped")
+                else:
+                    yield from _fail(gate, passage, RUN_FAILED)
+        if held:
+            yield from _gate.give_back(gate.calls, held)
+
+    def _close(self, gate: Gate, is_foreign: bool) -> Steps[None]:
+        items, _ = yield from self.read()
+        for call, passage in gate.passages.items():
+            approval, ruling = passage.approval, passage.ruling
+            is_refused = verdict_of(approval) == "refuse" or (ruling and ruling.kind == "refused")
+            if is_foreign and find_call(items, call, approval.get("message"))[1] != passage.refusal:
+                state: State = "handed"
+            else:
+                state = passage.seen or ("refused" if is_refused else "dropped")
+            yield from _gate.close(gate.calls, approval, state, arguments_to_run(approval) if state == "ran" else None)
 
 
-def _is_of_run(approval: Approval) -> bool:
-    question = approval.get("question")
-    return isinstance(question, dict) and question.keys() == {"run", "message"}
+def _prepare(state: RunState[Any, Any], gate: Gate) -> Steps[bool]:
+    """Puts the gate into the approved tools. It returns False, and stores why, if a decision cannot be applied."""
+    ready, interruptions = True, state.get_interruptions()
+    for item in interruptions:
+        passage, agent = gate.passages[_call_of(item)], item.agent
+        if passage.refusal:
+            continue
+        reason = None
+        if sum(one.call_id == item.call_id for one in interruptions) > 1:
+            reason = SAME_ID
+        elif (item.name, _arguments_of(item)) != (passage.approval.get("tool"), arguments_to_run(passage.approval)):
+            reason = NOT_APPLICABLE
+        elif item.tool_lookup_key and type(agent).get_all_tools is Agent.get_all_tools:  # a function in `agent.tools`
+            passage.tools = [one for one in agent.tools if isinstance(one, FunctionTool) and one.name == item.name]
+            reason = None if passage.tools or agent.mcp_servers else NO_TOOL
+        for tool in passage.tools:
+            install(tool)
+        if reason:
+            ready = False
+            yield from _fail(gate, passage, reason)
+    return ready
+
+
+def _hold(paused: Paused, gate: Gate) -> Steps[Ruling | None]:
+    """The claim of the run, or None. While a call has to wait for an arbiter, it writes nothing."""
+    strict = [one for one in gate.passages.values() if one.strict and not one.refusal and paused.state]
+    held = yield from _gate.claim_run(
+        gate.calls, paused.name, fallback=None if strict else True, patience=gate.patience
+    )
+    if held.kind == "no_arbiter":  # a site still decides the calls that it has stored during the cut
+        for passage in strict:
+            yield from gate.ask(passage)
+        if not gate.halt:
+            held = yield from _gate.claim_run(gate.calls, paused.name, fallback=True, patience=gate.patience)
+    return held if held.kind == "run" else None
+
+
+def _is_claimable(calls: SessionCalls, paused: Paused, patience: float) -> Steps[bool]:
+    held = yield from _gate.claim_run(calls, paused.name, fallback=None, patience=patience)
+    if held.kind == "run":
+        yield from _gate.give_back(calls, held)
+    return held.kind != "no_arbiter"
+
+
+def _fail(gate: Gate, passage: Passage, reason: str) -> Steps[Approval]:
+    return _approvals.fail(gate.calls, passage.approval["call"], reason, passage.approval.get("message"))
+
+
+def _approvals_of_runs(calls: SessionCalls, open: bool) -> Steps[list[Approval]]:
+    try:
+        found = yield from _approvals.read(calls, open)
+    except Problem as problem:
+        if problem.code in MISSING:
+            return []
+        raise
+    return [
+        one for one in found if isinstance(asked := one.get("question"), dict) and asked.keys() == {"run", "message"}
+    ]
+
+
+def _is_cut_short(approvals: dict[str, Approval]) -> bool:
+    """Whether the closed approvals of a run may have ended without the run going on."""
+    return all(one["outcome"]["state"] in ("expired", "dropped", "unknown") for one in approvals.values())
 
 
 def _metadata_of(calls: SessionCalls, message: str) -> Steps[dict[str, Any]]:
@@ -265,9 +321,18 @@ def _name_of(run: str) -> str:
     return hashlib.sha256(run.encode()).hexdigest()[:32]
 
 
-def _changes(paused: Paused) -> dict[str, Any]:
-    changed = (call for call, one in paused.approvals.items() if verdict_of(one) == "change")
-    return {call: _approvals.arguments_to_run(paused.approvals[call]) for call in changed}
+def _changes(approvals: dict[str, Approval]) -> dict[tuple[str, str], Any]:
+    changed = {call: one for call, one in approvals.items() if verdict_of(one) == "change"}
+    return {(call, one.get("tool", "")): arguments_to_run(one) for call, one in changed.items()}
+
+
+def _message_of(asked: ToolApprovalItem, items: Items) -> str | None:
+    """The message that makes a call. A call of an agent as a tool has none, but may have the id of a stored call."""
+    message, output = find_call(items, _call_of(asked))
+    names = (
+        item.get("name", asked.name) for id, item in items if (id, item.get("call_id")) == (message, asked.call_id)
+    )
+    return message if output is None and asked.name in names else None
 
 
 def _call_of(item: ToolApprovalItem) -> str:
@@ -282,18 +347,3 @@ def _arguments_of(item: ToolApprovalItem) -> Any:
         if isinstance(value := json.loads(item.arguments or "{}"), dict):
             return value
     return {"input": item.arguments}
-
-
-def _find(items: Items, call: str, message: str | None = None) -> tuple[str | None, Any]:
-    """The message of a call, by default the latest with that id, and the call's output. None for what is missing."""
-    found, output = None, None
-    for id, item in items:
-        if item.get("call_id") != call:
-            continue
-        if "output" in item:
-            output = item["output"] if found and output is None else output
-        elif message in (None, id):
-            found, output = id, None
-        elif found:
-            break
-    return found, output

@@ -31,9 +31,9 @@ def with_references(state: Any, items: Sequence[tuple[str, Any]]) -> Any:
     return replaced(state)
 
 
-def restored(state: Any, items: Sequence[tuple[str, Any]], changes: Mapping[str, Any]) -> Any:
-    """The SDK's state, in which the calls with the ids of ``changes`` have those arguments."""
-    named = _by_name(items)
+def restored(state: Any, items: Sequence[tuple[str, Any]], changes: Mapping[tuple[str, str], Any]) -> Any:
+    """The SDK's state with changed arguments. The key of a change is the id of a call and the name of its tool."""
+    named, changed = _by_name(items), {call for call, _ in changes}
 
     def replaced(value: Any) -> Any:
         if isinstance(value, list):
@@ -48,12 +48,13 @@ def restored(state: Any, items: Sequence[tuple[str, Any]], changes: Mapping[str,
         if found.get("type") == "tool_call_output_item":
             found["output"] = found["raw_item"].get("output", "")
         if isinstance(found.get("tool_invocations"), dict):  # the SDK's fingerprints of the arguments
-            found["tool_invocations"] = {id: one for id, one in found["tool_invocations"].items() if id not in changes}
+            found["tool_invocations"] = {id: one for id, one in found["tool_invocations"].items() if id not in changed}
         return found
 
     def change(value: Any) -> None:
-        if isinstance(value, dict) and value.get("type") == "function_call" and value.get("call_id") in changes:
-            value["arguments"] = json.dumps(changes[value["call_id"]], ensure_ascii=False)
+        is_call = isinstance(value, dict) and value.get("type") == "function_call"
+        if is_call and (key := (value.get("call_id"), value.get("name"))) in changes:
+            value["arguments"] = json.dumps(changes[key], ensure_ascii=False)
         for one in value.values() if isinstance(value, dict) else value if isinstance(value, list) else ():
             change(one)
 
@@ -73,3 +74,31 @@ def _by_name(items: Sequence[tuple[str, Any]]) -> dict[str, Any]:
 
 def _text(item: Any) -> str:
     return json.dumps(item, sort_keys=True, default=str)
+
+
+def find_call(items: Sequence[tuple[str, Any]], call: str, message: str | None = None) -> tuple[str | None, Any]:
+    """The message of a call, by default the latest with that id, and the call's output. None for what is missing."""
+    found, output = None, None
+    for id, item in items:
+        if item.get("call_id") != call:
+            continue
+        if "output" in item:
+            output = item["output"] if found and output is None else output
+        elif message in (None, id):
+            found, output = id, None
+        elif found:
+            break
+    return found, output
+
+
+def is_answered(items: Sequence[tuple[str, Any]], holder: str) -> bool:
+    """Whether the message that holds a paused run makes a call, and all calls of its turn up to it have outputs."""
+    calls: list[tuple[str, str]] = []
+    for id, item in items:
+        if item.get("role") == "user":
+            calls = []
+        elif "call_id" in item and "output" not in item:
+            calls.append((item["call_id"], id))
+            if id == holder:
+                return all(find_call(items, *call)[1] is not None for call in calls)
+    return False

@@ -1,6 +1,7 @@
 """The gate at which an adapter asks the node before a tool is entered: see docs/reference/approvals.md."""
 
 import secrets
+import time
 from dataclasses import dataclass
 from typing import Any, Literal
 
@@ -9,9 +10,12 @@ from ._approvals import BEGUN, CALL_CLAIM, ENDED, OFFLINE, WAITS, Approval, Stat
 from ._core import Steps
 from ._errors import Problem
 from ._session import SessionCalls
+from ._takeover import moment
 from ._types import Tool
 
 type Kind = Literal["run", "done", "begun", "refused", "waits", "ended", "no_arbiter"]
+
+RUN_CLAIM = "causeway.resume"  # the tool of a claim for the right to go on with a paused run
 
 KINDS: dict[str, Kind] = {
     "tool_claimed": "begun",
@@ -48,6 +52,11 @@ class Ruling:
         """Whether `result` is an error."""
         return self.kind != "done" or self.tool.get("failed", False)
 
+    def is_running(self, patience: float) -> bool:
+        """Whether another program has the claim, and has had it for less than ``patience`` seconds."""
+        lapsed = 0 < moment(self.tool.get("claim", {}).get("at")) < time.time() - patience
+        return self.kind == "begun" and self.tool["status"] != "done" and not lapsed
+
 
 def claim(
     calls: SessionCalls,
@@ -62,11 +71,24 @@ def claim(
     body = {
         "tool": CALL_CLAIM,
         "arguments": {"call": call, "of": of},
-        "by": "agent-gate-" + secrets.token_hex(8),
         "fallback": fallback,
         "approval": approval and {"call": approval["call"], "message": approval.get("message", "")},
         "decides": decides or None,
     }
+    return (yield from _claim(calls, body))
+
+
+def claim_run(calls: SessionCalls, name: Any, *, fallback: bool | None, patience: float) -> Steps[Ruling]:
+    """Claims the right to go on with a paused run. A claim that is older than ``patience`` seconds is taken over."""
+    body = {"tool": RUN_CLAIM, "arguments": {"run": name}, "fallback": fallback}
+    ruling = yield from _claim(calls, body)
+    if ruling.kind == "begun" and not ruling.is_running(patience) and (held := ruling.tool["claim"].get("id")):
+        return (yield from _claim(calls, {**body, "over": held}))
+    return ruling
+
+
+def _claim(calls: SessionCalls, body: dict[str, Any]) -> Steps[Ruling]:
+    body = {**body, "by": "agent-gate-" + secrets.token_hex(8)}
     try:
         tool = yield from calls.claim("-", body, final="no_arbiter")
         if _failed_with(tool, GIVEN_BACK):
@@ -74,7 +96,8 @@ def claim(
     except Problem as problem:
         if problem.code not in KINDS:
             raise
-        return Ruling(KINDS[problem.code], problem.body.get("tool") or {"key": "", "status": "open"}, problem)
+        tool = problem.body.get("tool", Tool(key="", status="open"))
+        return Ruling(KINDS[problem.code], tool, problem)
     if tool["status"] != "done":
         return Ruling("run", tool)
     return Ruling("begun" if _failed_with(tool, INTERRUPTED) else "done", tool)

@@ -8,6 +8,7 @@ from agents import Agent, RunResult, RunResultStreaming
 from agents.items import TResponseInputItem
 from agents.memory.session_settings import SessionSettings, coerce_session_settings, resolve_session_limit
 
+from ._agent_gate import to_store
 from ._agent_runs import Runs
 from ._approvals import Approval
 from ._async_client import AsyncClient
@@ -82,7 +83,7 @@ class CausewaySession:
         During a takeover it stores a user's question and raises ``taken_over``, which ends a run before the model.
         """
         if items:
-            await self._both.run_async(self._add([self._runs.with_note(dict(item)) for item in items]))
+            await self._both.run_async(self._add([to_store(dict(item)) for item in items]))
             if dict(items[-1]).get("role") == "user":
                 await self._both.run_async(self._heed_takeover([]))
 
@@ -93,34 +94,48 @@ class CausewaySession:
         await self._both.run_async(self._heed_takeover([dict(item) for item in new_items]))
         return history + new_items
 
-    async def pause(self, result: RunResult | RunResultStreaming) -> list[Approval]:
-        """Stores a run that waits for approvals, and puts its calls on the waiting list. Other runs are left alone."""
-        return await self._both.run_async(self._runs.pause(result))
+    async def pause(self, result: RunResult | RunResultStreaming, *, within: float | None = None) -> list[Approval]:
+        """Stores a run that waits for approvals, and puts its calls on the waiting list. Call it after each run.
+
+        The calls expire after ``within`` seconds. It also records the decisions that the program has given to the run.
+        """
+        await self._both.run_async(self._runs.record_own_decisions(result))
+        return await self._both.run_async(self._runs.pause(result, within))
 
     async def resume(
-        self, agent: Agent[Any], *, claim: Collection[str] = (), patience: float = 600, **options: Any
+        self,
+        agent: Agent[Any],
+        *,
+        claim: Collection[str] = (),
+        patience: float = 600,
+        within: float | None = None,
+        **options: Any,
     ) -> RunResult | None:
-        """Goes on with a paused run whose approvals are decided. ``options`` go to ``Runner.run``.
+        """Goes on with a paused run whose approvals are decided or have expired. ``options`` go to ``Runner.run``.
 
         It returns None if no run can go on. The tools named in ``claim`` wait until no other site can run them.
         During a takeover the tools run and the model does not, and the result is None too.
-        A run that has failed, or was begun ``patience`` seconds ago, goes on without running its tools again.
+        A run that has failed, or was begun ``patience`` seconds ago, goes on without running a call again.
+        ``within`` is for the approvals of a further pause.
         """
-        return await self._runs.resume(agent, claim, patience, options)
+        return await self._runs.resume(agent, claim, patience, within, options)
 
     async def replace_items(self, items: list[TResponseInputItem]) -> None:
         """Replaces the history in one commit. What others have added since this object read it stays."""
         await self._both.run_async(self._replace([dict(item) for item in items], self._known))
 
-    async def _read_compaction_items(self, limit: int | None) -> tuple[list[TResponseInputItem], bool]:
-        """The latest items, and whether they are all. With this method, the SDK's compaction uses no cached history."""
+    async def _read_compaction_items(self, limit: int | None) -> tuple[list[TResponseInputItem], bool, None]:
+        """The latest items, whether they are all, and no check for their expiry.
+
+        With this method, the SDK's compaction uses no cached history.
+        """
         limit = resolve_session_limit(limit, self.session_settings)
         if self._known is None:
             items = await self.get_items(limit)
         else:  # The read does not count as known, because the SDK may compact the last response instead.
             found, _ = await self._both.run_async(self._read(ITEMS_WITH_IDS, limit))
             items = [item for _, item in found]
-        return items, limit is None or len(items) < limit
+        return items, limit is None or len(items) < limit, None
 
     async def _atomic_replace_items(self, items: list[TResponseInputItem]) -> bool:
         """What ``OpenAIResponsesCompactionSession`` calls in place of `clear_session` and `add_items`."""

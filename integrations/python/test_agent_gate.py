@@ -1,0 +1,219 @@
+"""The gate of the Agents SDK: a tool runs only as staff have decided, and the record has only what was seen."""
+
+import asyncio
+
+import pytest
+from agents import (
+    Agent,
+    FunctionTool,
+    Runner,
+    RunState,
+    ToolGuardrailFunctionOutput,
+    ToolInputGuardrailTripwireTriggered,
+    function_tool,
+    tool_input_guardrail,
+    tool_output_guardrail,
+)
+from agents.testing import ScriptedModel, assistant_message, function_call
+from causeway_sync import _gate
+from causeway_sync._gate import Ruling
+from causeway_sync.openai_agents import CausewaySession
+
+from test_agents import await_cut, listed
+from test_langgraph import until
+from test_threads import CLIENTS, apart, share_space
+
+DONE = [assistant_message("done")]
+
+
+def refunds(*amounts):
+    return [function_call("refund", {"euros": euros}, call_id=f"c{euros}") for euros in amounts]
+
+
+class Bank:
+    """A session and its payments. Each run gets new agents, as after a restart."""
+
+    def __init__(self, name, shape="plain", after=None, **options):
+        self.name, self.shape, self.after, self.options = name, shape, after, options
+        self.paid, self.chat, self.session = [], CLIENTS[0].session(name), CausewaySession(name, CLIENTS[0])
+
+    def agent(self, *steps, first=False):
+        @function_tool(needs_approval=True, **self.options)
+        async def refund(euros: int, note: str = "") -> str:
+            self.paid.append(euros)
+            return await self.after() if self.after else "Paid."
+
+        till = Agent(name="till", model=ScriptedModel(list(steps)), tools=[refund])
+        if self.shape == "handoff":
+            model = ScriptedModel([[function_call("transfer_to_till", {}, call_id="h")]] if first else [])
+            return Agent(name="desk", model=model, handoffs=[till])
+        if self.shape == "nested":  # the outer call has the id of an inner one
+            model = ScriptedModel([[function_call("till", {"input": "Pay."}, call_id="c5")] if first else DONE])
+            return Agent(name="desk", model=model, tools=[till.as_tool("till", "")])
+        return till
+
+    async def pause(self, *amounts, **options):
+        self.result = await Runner.run(self.agent(refunds(*amounts), first=True), "It leaks.", session=self.session)
+        self.asked = {one["arguments"]["euros"]: one for one in await self.session.pause(self.result, **options)}
+        return self
+
+    def decide(self, euros, *decision):
+        self.chat.decide(self.asked[euros]["call"], *decision)
+
+    async def resume(self, step=DONE, **options):
+        result = await CausewaySession(self.name, CLIENTS[0]).resume(self.agent(step), claim=["refund"], **options)
+        return result and result.final_output
+
+    def states(self):
+        return [one.get("outcome", {}).get("state") for one in self.chat.approvals()]
+
+    async def told(self):
+        return [item["output"] for item in await self.session.get_items() if "output" in item]
+
+
+@pytest.mark.parametrize("shape", ["plain", "handoff", "nested"])
+async def test_each_call_has_its_own_verdict(name, shape):
+    bank = await Bank(name, shape).pause(5, 90, 900)
+    bank.decide(5, "change", {"euros": 4})
+    bank.decide(90, "approve")
+    bank.decide(900, "refuse")
+    assert (await bank.resume(), await bank.resume(), sorted(bank.paid)) == ("done", None, [4, 90])
+    assert bank.states() == ["ran", "ran", "refused"]
+    assert [one["outcome"].get("arguments") for one in bank.chat.approvals()] == [{"euros": 4}, {"euros": 90}, None]
+
+
+@pytest.mark.parametrize("shape", ["plain", "nested"])
+async def test_a_call_that_the_sdk_stops_is_dropped(name, shape):
+    @tool_input_guardrail
+    def cap(data):
+        is_high = "900" in data.context.tool_arguments
+        return ToolGuardrailFunctionOutput.reject_content("No.") if is_high else ToolGuardrailFunctionOutput.allow()
+
+    bank = await Bank(name, shape, tool_input_guardrails=[cap]).pause(5, 90, 900)
+    bank.decide(5, "change", {"euros": "4"})  # the SDK converts this
+    bank.decide(90, "change", {"euros": "twenty"})
+    bank.decide(900, "approve")
+    assert (await bank.resume(), bank.paid, bank.states()) == ("done", [4], ["ran", "dropped", "dropped"])
+    assert ["granted" in one for one in bank.chat.approvals()] == [True, False, False]
+
+
+async def test_a_tripwire_drops_its_call_and_the_run_goes_on(name):
+    wire = tool_input_guardrail(lambda _: ToolGuardrailFunctionOutput.raise_exception())
+    bank = await Bank(name, tool_input_guardrails=[wire]).pause(5)
+    bank.decide(5, "approve")
+    with pytest.raises(ToolInputGuardrailTripwireTriggered):
+        await bank.resume()
+    assert (await bank.resume(), bank.paid, bank.states()) == ("done", [], ["dropped"])
+
+
+@pytest.mark.parametrize("fails", [True, False])
+async def test_a_tool_that_has_paid_has_run_whatever_follows(name, fails):
+    async def fail():
+        raise ValueError
+
+    hide = tool_output_guardrail(lambda _: ToolGuardrailFunctionOutput.reject_content("Hidden."))
+    bank = await (Bank(name, after=fail) if fails else Bank(name, tool_output_guardrails=[hide])).pause(5)
+    bank.decide(5, "approve")
+    assert (await bank.resume(), bank.paid, bank.states()) == ("done", [5], ["ran"])
+
+
+@pytest.mark.parametrize("shape", ["plain", "nested"])
+async def test_an_interrupted_call_is_unknown(name, shape):
+    entered = asyncio.Event()
+
+    async def hang():
+        entered.set()
+        await asyncio.Event().wait()
+
+    bank = await Bank(name, shape, after=hang).pause(5)
+    bank.decide(5, "approve")
+    first = asyncio.create_task(bank.resume())
+    await entered.wait()
+    assert await bank.resume() is None
+    first.cancel()
+    await asyncio.wait([first])
+    assert bank.states() == ["unknown"]
+    assert (await bank.resume(), await bank.resume(), bank.paid) == ("done", None, [5])
+
+
+async def test_a_call_waits_if_the_link_breaks_at_the_gate(name, monkeypatch):
+    claim = _gate.claim
+
+    def only_first(calls, call, *arguments, **options):
+        if call == "c90":
+            return Ruling("no_arbiter", {"key": "", "status": "open"})
+        return (yield from claim(calls, call, *arguments, **options))
+
+    bank = await Bank(name).pause(5, 90)
+    for euros in 5, 90:
+        bank.decide(euros, "approve")
+    with monkeypatch.context() as patch:
+        patch.setattr(_gate, "claim", only_first)
+        assert (await bank.resume(), await bank.told(), bank.states()) == (None, [], [None, None])
+    assert (await bank.resume(), sorted(bank.paid), bank.states()) == ("done", [5, 90], ["ran", "ran"])
+
+
+async def test_a_site_runs_a_call_that_it_has_stored_during_the_cut(name):
+    share_space()
+    CLIENTS[0].session(name).open()
+    with apart(name):
+        await_cut()
+        bank = await Bank(name).pause(5)
+        bank.decide(5, "approve")
+        assert (await bank.resume(), bank.paid, bank.states()) == ("done", [5], ["ran"])
+
+
+@pytest.mark.parametrize("shape", ["plain", "nested"])
+async def test_a_run_goes_on_after_its_deadline(name, shape):
+    bank = await Bank(name, shape).pause(5, within=0.001)
+    until(lambda: bank.states() == ["expired"])
+    assert (await bank.resume(), await bank.resume(), bank.paid) == ("done", None, [])
+    assert shape == "nested" or await bank.told() == ["This call was not run, because its approval has ended."]
+
+
+async def test_a_decision_that_cannot_be_applied_uses_nothing_up(name):
+    bank = await Bank(name).pause(5)
+    bank.decide(5, "approve")
+    assert await bank.session.resume(Agent(name="till", model=ScriptedModel([]))) is None
+    (approval,) = bank.chat.approvals(open=True)
+    assert ("lacks this tool" in approval["failure"]["reason"], "granted" in approval) == (True, False)
+    assert "failed" in listed(name)
+    assert (await bank.resume(), bank.paid, listed(name)) == ("done", [5], [])
+
+
+async def test_a_tool_without_the_gate_is_handed(name):
+    class Catalog(Agent):
+        async def get_all_tools(self, _):
+            async def pay(*_):
+                return bank.paid.append(5) or "Paid."
+
+            return [FunctionTool("refund", "", {}, pay, needs_approval=True)]
+
+    bank = await Bank(name).pause(5)
+    bank.decide(5, "approve")
+    await bank.session.resume(Catalog(name="till", model=ScriptedModel([DONE])))
+    assert (bank.paid, bank.states()) == ([5], ["handed"])
+
+
+@pytest.mark.parametrize("euros", [5, 900])
+async def test_an_approval_covers_no_later_call_with_its_id(name, euros):
+    bank = await Bank(name).pause(5)
+    bank.decide(5, "approve")
+    again = [function_call("refund", {"euros": euros}, call_id="c5")]
+    await asyncio.gather(bank.session.resume(bank.agent(again, DONE)), return_exceptions=True)
+    assert bank.paid == [5]
+
+
+@pytest.mark.parametrize(("verdict", "tells"), [("approve", True), ("approve", False), ("reject", True)])
+async def test_a_program_that_decides_by_itself(name, verdict, tells):
+    bank = await Bank(name).pause(5)
+    agent = bank.agent(DONE)
+    state = await RunState.from_json(agent, bank.result.to_state().to_json())
+    getattr(state, verdict)(state.get_interruptions()[0])
+    result = await Runner.run(agent, state, session=bank.session)
+    if tells:
+        await bank.session.pause(result)
+    else:
+        bank.decide(5, "approve")
+    assert await bank.resume() is None
+    assert (bank.paid, bank.states()) == (([5], ["handed"]) if verdict == "approve" else ([], ["refused"]))
