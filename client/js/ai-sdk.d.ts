@@ -9,26 +9,34 @@ export interface ChatStore<Message extends UIMessage = UIMessage> {
   /**
    * Appends what is new and edits what changed. It throws `session_erased` for the list of a chat that was erased.
    * During a takeover it stores a list that ends with a question, and throws `taken_over`: do not call the model then.
+   * It throws `approval_waits` or `already_decided` for a list in which the page approves a call.
    */
   saveChat(chat: { chatId: string; messages: Message[] }): Promise<void>;
 }
 
+export interface StoreOptions {
+  /** How the sessions are opened: a ttl, labels. */
+  open?: Opening;
+  /** ms after which an approval expires. Default: never. */
+  within?: number;
+  /** Lets a page approve its own calls with `addToolApprovalResponse`. The SDK then runs them without the gate. */
+  pageApproves?: boolean;
+}
+
+/** Give it the route's options of `streamText`. It takes those that concern the run of a tool. */
 export interface Continuation {
+  [option: string]: unknown;
   chatId: string;
-  /** The tools that the model was given. */
   tools: ToolSet;
   /** The tools that wait for a claim which no other site can get. A cut-off site runs the others at once. */
   claim?: string[];
   /** ms after which a program that has begun a call counts as dead. Default: 10 minutes. */
   patience?: number;
-  /** As for streamText. */
-  toolsContext?: Record<string, unknown>;
-  abortSignal?: AbortSignal;
 }
 
 export interface ChatApprovals<Message extends UIMessage = UIMessage> {
   /**
-   * Runs the calls that staff have approved, stores results and refusals, and gives the list for the model's next call.
+   * Has the SDK run the calls that staff have approved, stores results and refusals, and gives the list for the model's next call.
    * It gives null if a decision or a claim is missing, another program has the call, a person has taken over, or the chat has gone on.
    */
   continueChat(options: Continuation): Promise<Message[] | null>;
@@ -44,6 +52,6 @@ export interface ChatStreams {
   resumeChat(chatId: string, options?: { after?: string | null; wait?: number }): Promise<ReadableStream<UIMessageChunk> | null>;
 }
 
-/** Keeps chats in the client's space, each as a session. With open, how the sessions are opened: a ttl, labels. */
-export declare function chatStore<Message extends UIMessage = UIMessage>(client: Client, options?: { open?: Opening }):
+/** Keeps chats in the client's space, each as a session. */
+export declare function chatStore<Message extends UIMessage = UIMessage>(client: Client, options?: StoreOptions):
   ChatStore<Message> & ChatStreams & ChatApprovals<Message>;

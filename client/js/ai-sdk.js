@@ -5,10 +5,12 @@
 // answer was asked for again, and ai-sdk-stale.js what is an older copy.
 
 import { GONE, batches, codeOf, digest, textsIn } from "./adapter.js";
-import { hasApprovals, recordApprovals, refuseDecided, runDecided } from "./ai-sdk-approvals.js";
+import { hasApprovals, recordApprovals } from "./ai-sdk-approvals.js";
 import { Branches } from "./ai-sdk-branches.js";
+import { runDecided } from "./ai-sdk-decisions.js";
 import { filesIn, standsForFile, uiPartsOf } from "./ai-sdk-files.js";
 import { withoutItemIds, withoutStaleIds } from "./ai-sdk-ids.js";
+import { refuseDecided, refuseUngated, withoutPageApprovals } from "./ai-sdk-pages.js";
 import { callsIn, furthest, isOlder, mayLag, seenOf, withCallsOf } from "./ai-sdk-stale.js";
 import { publish, replay, resume } from "./ai-sdk-stream.js";
 import { Problem, takenOver } from "./causeway.js";
@@ -24,9 +26,9 @@ const AFTER_ERASURE = "after_erasure"; // true in the context of a session that 
 /**
  * The functions that the guide on persistence has people write.
  * @param {any} client
- * @param {{ open?: import("./causeway.js").Opening }} options
+ * @param {import("./ai-sdk.js").StoreOptions} options
  */
-export function chatStore(client, { open = {} } = {}) {
+export function chatStore(client, { open = {}, within = undefined, pageApproves = false } = {}) {
   const sessionOf = (chatId) => locate(client, textOfId(chatId), open), seen = seenOf(client);
 
   async function createChat({ labels = undefined } = {}) {
@@ -46,22 +48,25 @@ export function chatStore(client, { open = {} } = {}) {
   }
 
   async function saveChat({ chatId, messages }) {
-    await saveList(chatId, messages);
+    const stored = await saveList(chatId, messages);
+    if (!pageApproves) await refuseUngated(await sessionOf(chatId), stored, messages);
     if (messages.at(-1)?.role !== "user") return;
     const session = await sessionOf(chatId);
     if (await isSilenced(session)) await refuseAnswer(session);
   }
 
+  /** Returns the messages that were stored before. */
   async function saveList(chatId, messages) {
     for (const id = textOfId(chatId); ;) {
       const session = await sessionOf(id), all = await read(client, session);
       await refuseErased(id, messages, all);
       try {
-        await save(client, session, messages, all);
+        await save(client, session, messages, all, pageApproves);
         if (hasApprovals(all) || hasApprovals(messages.map(({ id, parts }) => ({ id, content: parts })))) {
-          await recordApprovals(session, all, await shownIn(session, await read(client, session)));
+          await recordApprovals(session, all, await shownIn(session, await read(client, session)), { within, pageApproves });
         }
-        return seen.holds(id, all.length ? all.filter(({ redacted }) => !redacted).map(uiMessageOf) : messages);
+        seen.holds(id, all.length ? all.filter(({ redacted }) => !redacted).map(uiMessageOf) : messages);
+        return all;
       } catch (error) {
         if (GONE.includes(error.code)) await reopen(id, messages, error.code === "session_erased");
         else if (error.code !== "message_exists") throw error; // else another page saved it meanwhile
@@ -91,7 +96,10 @@ export function chatStore(client, { open = {} } = {}) {
     };
     const finished = await runDecided(session, { shown, write }, options);
     if (!finished.length || !finished.includes((await shown()).at(-1)?.id)) return null;
-    return takenOver(await session.document({ missing: "mark" })) ? null : loadChat(chatId);
+    if (takenOver(await session.document({ missing: "mark" }))) return null;
+    const messages = await loadChat(chatId);
+    if (!pageApproves) await refuseUngated(session, [], messages);
+    return messages;
   }
 
   const streamChat = async ({ chatId, stream }) => publish(await sessionOf(chatId), stream, (id) => NAME.test(id ?? ""));
@@ -131,10 +139,11 @@ async function wasErased(client, id) {
 }
 
 /** Stores a page's list. If a node refuses some messages, it stores the others and then throws the first refusal. */
-async function save(client, session, messages, all) {
+async function save(client, session, messages, all, pageApproves) {
   const branches = new Branches(all);
-  const stored = new Map(all.map((message) => [message.id, message])), wanted = messagesOf(messages, stored);
-  await refuseDecided(session, all, wanted);
+  const stored = new Map(all.map((message) => [message.id, message])), given = messagesOf(messages, stored);
+  await refuseDecided(session, all, given);
+  const wanted = given.map((message) => ({ ...message, content: withoutPageApprovals(message.content, stored.get(message.id)?.content, pageApproves) }));
   // A list that begins with a new answer is not the whole chat. At the beginning, that answer would replace others.
   const [first] = wanted, last = branches.shown().at(-1);
   if (first?.role === "assistant" && !stored.has(first.id) && last?.role === "user") first.parent = first.metadata.ui.after = last.id;

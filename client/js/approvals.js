@@ -5,7 +5,7 @@ import { GONE, codeOf } from "./adapter.js";
 
 /** @typedef {import("./causeway.js").Approval} Approval */
 /** @typedef {import("./causeway.js").Session} Session */
-/** @typedef {import("./causeway.js").Outcome["state"]} State */
+/** @typedef {Parameters<Session["closeApproval"]>[1]} State */
 /** @typedef {{ verdict: import("./causeway.js").Decision["verdict"], arguments?: any, reason?: string, tool?: string }} Given a program's decision */
 
 export const PATIENCE = 600_000; // ms after which a program that has begun a decided call counts as dead
@@ -60,7 +60,7 @@ export async function record(session, approval, { given, state, arguments: ran }
   if (given && !approval.decision) {
     const reason = given.tool && given.tool !== approval.tool ? `The tool is ${given.tool}.` : given.reason;
     await session.decide(call, given.verdict, { message, reason, arguments: given.arguments }).catch((error) => {
-      if (!["already_decided", "session_ended"].includes(error.code)) throw error; // the outcome still says what happened
+      if (!["already_decided", "approval_ended", "session_ended"].includes(error.code)) throw error; // the outcome still says what happened
     });
   }
   if (state) await session.closeApproval(call, state, { message, arguments: ran });

@@ -2,7 +2,6 @@
 
 import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
-import { codeOf } from "./adapter.js";
 
 const TOOL = "langgraph.call"; // in the ledger, for every framework; a node reads the calling message from the arguments of such a claim
 const ROUNDS = 3; // after which no_arbiter stands; so many failures also tell a node that it is cut off
@@ -31,26 +30,4 @@ export async function sendClaim(session, body) {
       await sleep(error.after);
     }
   }
-}
-
-/**
- * Claims the right to go on after a decision. It gives nothing if another program has that right, or no node can grant it.
- * `begun` says that an earlier program has failed, or has been silent for `patience` ms, so the tool may have run.
- * @param {import("./causeway.js").Session} session
- * @param {import("./causeway.js").Approval} approval
- * @param {{ strict: boolean, patience: number }} options without strict, a cut-off node grants the claim
- */
-export async function claimDecided(session, { call, message }, { strict, patience }) {
-  const body = claimOf(call, message, strict ? undefined : true);
-  const attempt = (over) => sendClaim(session, { ...body, over }).catch((error) => {
-    if (codeOf(error) === "tool_claimed") return error.tool;
-    if (!isUndecided(error)) throw error;
-  });
-  const isMine = (tool) => tool?.status === "claimed" && tool.claim.by === body.by;
-  const first = await attempt(undefined);
-  if (isMine(first)) return { tool: first, begun: false };
-  if (!first?.claim?.id) return undefined;
-  const abandoned = first.status === "done" ? first.failed : Date.now() - Date.parse(first.claim.at) >= patience;
-  const second = abandoned && await attempt(first.claim.id);
-  return isMine(second) ? { tool: second, begun: true } : undefined;
 }

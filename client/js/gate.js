@@ -20,6 +20,7 @@ import { isUndecided, sendClaim } from "./call-claims.js";
  */
 
 const TOOL = "langgraph.call"; // in the ledger, for every framework; a node reads the calling message from the arguments of such a claim
+const RUN = "causeway.resume";
 const KINDS = { tool_claimed: "begun", approval_refused: "refused", approval_waits: "waits", approval_ended: "ended", no_arbiter: "no_arbiter" };
 const TEXTS = { begun: UNKNOWN, waits: WAITS, ended: ENDED, no_arbiter: OFFLINE };
 const STATES = { done: "ran", begun: "unknown", refused: "refused", ended: "dropped" };
@@ -37,9 +38,33 @@ const failedWith = ({ failed, result }, results) => failed && results.includes(r
  * @param {{ call: string, of: any, fallback?: boolean, approval?: Approval, decides?: boolean }} claimed
  * @returns {Promise<Ruling>}
  */
-export async function claim(session, { call, of, fallback, approval, decides }) {
+export function claim(session, { call, of, fallback, approval, decides }) {
   const named = approval && { call: approval.call, message: approval.message };
-  const body = { tool: TOOL, arguments: { call, of }, by: `agent-gate-${randomUUID().slice(-12)}`, fallback, approval: named, decides };
+  return ask(session, { tool: TOOL, arguments: { call, of }, fallback, approval: named, decides });
+}
+
+/**
+ * Claims the right to go on with a paused run. A claim that is older than `patience` ms is taken over.
+ * @param {Session} session @param {any} run its name @param {{ fallback?: boolean, patience: number }} options
+ */
+export async function claimRun(session, run, { fallback, patience }) {
+  const body = { tool: RUN, arguments: { run }, fallback }, ruling = await ask(session, body);
+  const over = ruling.kind === "begun" && !isRunning(ruling, patience) && ruling.tool.claim.id;
+  return over ? ask(session, { ...body, over }) : ruling;
+}
+
+/**
+ * Whether another program has the claim, and has had it for less than `patience` ms.
+ * @param {Ruling} ruling @param {number} patience
+ */
+export function isRunning({ kind, tool }, patience) {
+  if (kind !== "begun" || tool.status === "done") return false;
+  return !tool.claim.id || Date.now() - Date.parse(String(tool.claim.at)) < patience; // without an id, only the core knows of the claim
+}
+
+/** @param {Session} session @param {Record<string, any>} claimed @returns {Promise<Ruling>} */
+async function ask(session, claimed) {
+  const body = { ...claimed, by: `agent-gate-${randomUUID().slice(-12)}` };
   let tool;
   try {
     tool = await sendClaim(session, body);

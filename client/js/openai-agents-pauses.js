@@ -3,26 +3,33 @@
 // The RunState is in the metadata of the last calling message, which a customer's token cannot edit. The state refers to
 // the items of the session and holds no copies, so that a redaction leaves no words in it.
 
+import { isDeepStrictEqual } from "node:util";
 import * as sdk from "@openai/agents-core"; // a program that pauses no run needs none of these names
-import { PATIENCE, UNKNOWN, UNSUPPORTED, allowedArguments, approvalsOf, asDecided, conclude, isRefused, refusalOf, sameCall } from "./approvals.js";
-import { claimDecided } from "./call-claims.js";
+import { codeOf } from "./adapter.js";
+import { allowedArguments, approvalsOf, record, sameCall } from "./approvals.js";
+import { Attempt, NOT_APPLICABLE, RUN_FAILED, isCutShort } from "./attempt.js";
 import { takenOver } from "./causeway.js";
+import { close } from "./gate.js";
+import { cover, withGate } from "./openai-agents-gate.js";
 
 /** @typedef {import("./causeway.js").Approval} Approval */
 
 /**
  * @typedef {object} History
  * @property {import("./causeway.js").Session} session
- * @property {() => Promise<{ id: string, item: any }[]>} items each with the id of its message
+ * @property {() => Promise<{ id: string, item: any, paused?: any }[]>} items each with the id of its message
  * @property {(value: any) => string} canonical
  */
 
-class Unresumable extends Error {} // a message of the run was redacted or replaced
+const SAME_ID = "Two calls of the run have this id, so the decision cannot be tied to one. Drop the approval.";
+
 class Silenced extends Error {} // a person has taken over
 
 /** @param {{ callId?: string, id?: string }} item */
 const callOf = ({ callId, id }) => callId ?? id;
 const isCall = ({ type }) => /_call$/.test(type);
+/** A call of an agent as a tool is not stored, but may have the id of a stored call. */
+const makes = (item, { call, tool }) => isCall(item) && callOf(item) === call && tool.endsWith(item.name ?? "");
 const isItem = (value) => "role" in value || "callId" in value;
 
 /** A model may write arguments that are no JSON. */
@@ -66,29 +73,30 @@ async function editMetadata(session, id, fields) {
 
 /**
  * Records the decisions that the program gave to a run, and the approvals at which the run has stopped.
- * @param {History} history @param {any} result
+ * @param {History} history @param {any} result @param {{ within?: number }} options
  * @returns {Promise<Approval[]>}
  */
-export async function pause(history, result) {
+export async function pause(history, result, { within }) {
   await result.completed; // of a streamed run
-  const { session, canonical } = history, { interruptions = [] } = result;
-  if (!interruptions.length && !Object.keys(result.runContext.toJSON().approvals).length) return [];
-  const items = await history.items(), calls = items.filter(({ item }) => isCall(item)), open = await approvalsOf(session, true);
-  if (interruptions.length && !calls.length) throw new sdk.UserError("the session lacks the call that needs an approval: give this session to the run");
-  if (!open) {
-    if (interruptions.length) console.warn(`causeway: session ${session.id} is gone, so its run is not stored`);
-    return [];
-  }
-  for (const approval of open.filter((one) => hasResult(items, one))) {
+  const open = Object.keys(result.runContext.toJSON().approvals).length ? await approvalsOf(history.session, true) ?? [] : [];
+  for (const approval of open.filter(({ granted }) => !granted)) {
     const approved = result.runContext.isToolApproved({ toolName: approval.tool, callId: approval.call });
-    const ran = result.newItems.findLast(({ rawItem }) => rawItem.type === "function_call" && rawItem.callId === approval.call)?.rawItem;
-    if (approved !== undefined) await conclude(session, approval, { state: approved ? "ran" : "refused", arguments: ran ? argumentsOf(ran) : approval.arguments });
+    if (approved === undefined || resultOf(await history.items(), approval) === undefined) continue;
+    await record(history.session, approval, { given: { verdict: approved ? "approve" : "refuse" }, state: approved ? "handed" : "refused" });
   }
+  return store(history, result, within);
+}
+
+/** @param {History} history @param {any} result @param {number} [within] */
+async function store(history, result, within) {
+  const { session, canonical } = history, { interruptions = [] } = result;
   if (!interruptions.length) return [];
-  // The call of an agent that runs as a tool is not in the session.
+  const items = await history.items(), calls = items.filter(({ item }) => isCall(item));
+  if (!calls.length) throw new sdk.UserError("the session lacks the call that needs an approval: give this session to the run");
   const asked = interruptions.map((one) => {
-    const call = callOf(one.rawItem);
-    return { call, message: (calls.findLast(({ item }) => callOf(item) === call) ?? calls.at(-1)).id, tool: one.name, arguments: argumentsOf(one) };
+    const named = { call: callOf(one.rawItem), tool: one.name };
+    const own = calls.findLast(({ id, item }) => makes(item, named) && !resultOf(items, { ...named, message: id }));
+    return { ...named, message: (own ?? calls.at(-1)).id, arguments: argumentsOf(one), within };
   });
   const references = new Map([...byReference(items)].map(([name, item]) => [canonical({ ...item, id: undefined }), name]));
   const refer = (value) => {
@@ -121,81 +129,162 @@ export function withLateResults(items) {
   return ordered;
 }
 
-/** @param {{ id: string, item: any }[]} items @param {Approval} approval */
-function hasResult(items, { call, message }) {
-  const at = items.findIndex(({ id }) => id === message), next = at >= 0 && items.slice(at + 1).find(({ item }) => item.callId === call);
-  return Boolean(next) && !isCall(next.item);
+/**
+ * The stored result of a stored call.
+ * @param {{ id: string, item: any }[]} items @param {{ call: string, tool?: string, message?: string }} approval
+ */
+function resultOf(items, { call, tool = "", message }) {
+  const at = items.findIndex(({ id, item }) => id === message && makes(item, { call, tool }));
+  const next = at < 0 ? undefined : items.slice(at + 1).find(({ item }) => item.callId === call)?.item;
+  return next && !isCall(next) ? next : undefined;
 }
 
 /**
- * Goes on with the oldest paused run whose approvals are all decided.
+ * Whether all calls of a turn have results, up to the message that holds a paused run.
+ * @param {{ id: string, item: any }[]} items @param {string} holder
+ */
+function isAnswered(items, holder) {
+  const end = items.findLastIndex(({ id }) => id === holder), start = items.findLastIndex(({ item }, at) => at < end && item.role === "user");
+  const calls = items.slice(start + 1, end + 1).filter(({ item }) => isCall(item) && item.callId);
+  return calls.at(-1)?.id === holder && calls.every(({ id, item }) => resultOf(items, { call: item.callId, tool: item.name, message: id }));
+}
+
+/**
+ * Goes on with the oldest paused run whose approvals are all decided or closed.
  * @param {History} history @param {any} agent @param {Record<string, any>} options those of the run, and of ResumeOptions
  */
 export async function resume(history, agent, options) {
-  const { session } = history, open = await approvalsOf(session, true) ?? [];
-  for (const id of new Set(open.filter(({ decision }) => decision).map(({ message }) => message))) {
-    const { paused } = /** @type {any} */ (await session.message(id)).metadata ?? {};
-    const approvals = paused && await approvalsIn(session, paused);
-    if (!approvals?.every((one) => one?.decision || one?.outcome)) continue;
-    const result = await resumeRun(history, agent, paused, approvals, options);
+  const { session } = history, all = await approvalsOf(session) ?? [];
+  const due = all.filter((one) => (one.outcome ? isCutShort([one]) : one.decision));
+  const items = due.length ? await history.items() : [];
+  for (const id of new Set(due.map(({ message }) => message))) {
+    if (!items.some((one) => one.id === id)) await dropOrphans(session, due.filter(({ message, outcome }) => message === id && !outcome));
+  }
+  for (const [holder, paused] of new Map(items.filter((one) => one.paused).map((one) => [one.id, one.paused]))) {
+    const approvals = paused.calls.map((one) => all.find(sameCall(one)));
+    if (!approvals.every((one) => one?.decision || one?.outcome)) continue;
+    const isOpen = approvals.some(({ outcome }) => !outcome);
+    if (!isOpen && (!isCutShort(approvals) || isAnswered(items, holder) || approvals.some((one) => resultOf(items, one)))) continue;
+    const result = await resumeRun(history, agent, { holder, paused, approvals, items }, options);
     if (result) return result;
   }
   return null;
 }
 
-/** @param {import("./causeway.js").Session} session @param {{ calls: Approval[] }} paused */
-async function approvalsIn(session, { calls }) {
-  const all = await approvalsOf(session) ?? [];
-  return calls.map((one) => all.find(sameCall(one)));
+/**
+ * Closes approvals if a compaction has removed their message, and the run's state with it.
+ * @param {import("./causeway.js").Session} session @param {Approval[]} approvals
+ */
+async function dropOrphans(session, approvals) {
+  for (const approval of approvals.filter(({ message }) => message)) {
+    await session.message(approval.message).catch((error) => {
+      if (codeOf(error) !== "message_not_found") throw error;
+      return close(session, approval, approval.granted ? "unknown" : "dropped");
+    });
+  }
 }
 
-/** @param {History} history @param {any} agent @param {any} paused @param {Approval[]} listed @param {Record<string, any>} given */
-async function resumeRun(history, agent, paused, listed, { claim = [], patience = PATIENCE, runner = { run: sdk.run }, context, ...options }) {
-  const { session } = history, items = await history.items();
+/**
+ * @param {History} history @param {any} agent
+ * @param {{ holder: string, paused: any, approvals: Approval[], items: { id: string, item: any }[] }} run
+ * @param {Record<string, any>} given
+ */
+async function resumeRun(history, agent, { holder, paused, approvals, items }, { claim, patience, within, runner = { run: sdk.run }, context, ...options }) {
+  const { session } = history, attempt = new Attempt(session, approvals, approvals, { claim, patience });
   if (options.stream) throw new sdk.UserError("resume cannot stream");
-  if (paused.hasContext && context === undefined) throw new sdk.UserError("the paused run had a context, which is not stored: give it to resume");
-  const close = async (approvals, endOf) => {
-    for (const approval of approvals.filter(({ outcome }) => !outcome)) await conclude(session, approval, endOf(approval));
+  const conclude = async () => {
+    await showChanges(session, items, attempt.passages.filter(({ seen }) => seen).map(({ approval }) => approval));
+    await attempt.conclude();
   };
-  if (listed.every((one) => hasResult(items, one))) return close(listed, asDecided); // its program has yet to store the outcomes, or has died
-  let state;
-  try {
-    state = await stateOf(agent, paused, items, listed, context);
-  } catch (error) {
-    if (!(error instanceof Unresumable)) throw error;
-    return close(listed, () => ({ state: "dropped" }));
+  const answered = isAnswered(items, holder);
+  for (const passage of attempt.passages) {
+    const stored = resultOf(items, passage.approval);
+    passage.hasResult = stored ? (stored.output?.text ?? stored.output) !== passage.refusal : answered;
   }
-  const held = await claimDecided(session, listed.at(-1), { strict: listed.some((one) => !isRefused(one) && claim.includes(one.tool)), patience });
-  if (!held) return undefined;
-  let result, approvals = listed;
+  let result;
   try {
-    approvals = await approvalsIn(session, paused); // another site's decision may have come meanwhile
-    state = await stateOf(agent, paused, items, approvals, context);
-    for (const interruption of state.getInterruptions()) {
-      const approval = approvals.find(({ call }) => call === callOf(interruption.rawItem));
-      if (isRefused(approval)) state.reject(interruption, { message: refusalOf(approval.decision) });
-      else if (held.begun || approval.outcome) state.reject(interruption, { message: UNKNOWN });
-      else if (approval.decision.verdict === "change" && interruption.rawItem.type !== "function_call") state.reject(interruption, { message: UNSUPPORTED });
-      else state.approve(interruption);
+    const state = answered ? undefined : await stateOf(agent, paused, items, approvals, context);
+    if (!state && approvals.every(({ outcome }) => outcome)) return undefined;
+    if (state && !await prepare(state, attempt)) return undefined;
+    await attempt.hold({ runs: Boolean(state) });
+    for (const passage of attempt.passages) {
+      // A call that may have run must get its outcome from the ledger, whatever the guardrails say today.
+      if (passage.approval.granted || state && !passage.tools.length && !passage.refusal) await attempt.ask(passage);
     }
-    if (held.begun) await close(approvals, (one) => ({ state: isRefused(one) ? "refused" : "ran" }));
-    else await showChanges(session, items, approvals);
-    result = await runner.run(agent, state, { ...options, callModelInputFilter: async (call) => {
-      await close(approvals, asDecided); // the tools have run, whatever becomes of the model's call
-      approvals = [];
-      if (takenOver(await session.document({ missing: "mark" }))) throw new Silenced();
+    attempt.check();
+    if (state) result = await runGated(session, attempt, state, (beforeModel) => runner.run(agent, state, { ...options, callModelInputFilter: async (call) => {
+      await beforeModel();
       return (options.callModelInputFilter ?? runner.config?.callModelInputFilter)?.(call) ?? call.modelData;
-    } });
+    } }));
   } catch (error) {
-    const silenced = error instanceof Silenced || error.code === "taken_over";
-    await session.complete(held.tool, silenced ? "handled" : "failed", !silenced);
-    if (silenced) return undefined;
+    if (attempt.held && !attempt.halt && isAnswered(await history.items(), holder)) { // the tools have ended, and the model has failed
+      await conclude();
+      throw error;
+    }
+    await attempt.abandon();
+    if (attempt.halt && !attempt.error) return attempt.wait();
+    if (!["Problem", "Unavailable"].includes(error.name)) await noteFailure(attempt, error);
     throw error;
   }
-  await close(approvals, asDecided);
-  await session.complete(held.tool, "handled");
-  await pause(history, result);
+  await attempt.release(true);
+  if (result) await store(history, result, within);
+  await conclude();
   return result;
+}
+
+/**
+ * Puts the gate into the approved tools. It returns false, and stores why, if a decision cannot be applied.
+ * @param {any} state @param {Attempt} attempt
+ */
+async function prepare(state, attempt) {
+  const interruptions = state.getInterruptions();
+  let ready = true;
+  for (const interruption of interruptions) {
+    const call = callOf(interruption.rawItem), passage = attempt.find(call);
+    if (passage.refusal) continue;
+    const isShared = interruptions.filter(({ rawItem }) => callOf(rawItem) === call).length > 1;
+    if (isShared || !isDeepStrictEqual([interruption.name, argumentsOf(interruption)], [passage.approval.tool, allowedArguments(passage.approval)])) {
+      await attempt.fail(passage, isShared ? SAME_ID : NOT_APPLICABLE);
+      ready = false;
+    } else {
+      cover(passage, interruption);
+    }
+  }
+  return ready;
+}
+
+/**
+ * Gives the decisions to the SDK, and runs it. During a takeover it stops before the model, and gives nothing.
+ * @param {import("./causeway.js").Session} session @param {Attempt} attempt @param {any} state
+ * @param {(beforeModel: () => Promise<void>) => Promise<any>} run
+ */
+async function runGated(session, attempt, state, run) {
+  for (const interruption of state.getInterruptions()) {
+    const { refusal } = attempt.find(callOf(interruption.rawItem));
+    if (refusal) state.reject(interruption, { message: refusal });
+    else state.approve(interruption);
+  }
+  try {
+    return await withGate(attempt, () => run(async () => {
+      attempt.check();
+      if (takenOver(await session.document({ missing: "mark" }))) throw new Silenced();
+    }));
+  } catch (error) {
+    if (error instanceof Silenced || error.code === "taken_over") return undefined;
+    throw error;
+  }
+}
+
+/**
+ * Stores why approved calls have not reached their tools. A call whose guardrail has ended the run is dropped.
+ * @param {Attempt} attempt @param {any} error
+ */
+async function noteFailure(attempt, error) {
+  const cause = error.error ?? error, tripped = cause instanceof sdk.ToolInputGuardrailTripwireTriggered && cause.result.guardrail.name;
+  for (const passage of attempt.passages.filter(({ stage, refusal }) => stage === "outside" && !refusal)) {
+    if (passage.tools.some(({ inputGuardrails }) => inputGuardrails.some(({ name }) => name === tripped))) await close(attempt.session, passage.approval, "dropped");
+    else await attempt.fail(passage, RUN_FAILED);
+  }
 }
 
 /**
@@ -210,20 +299,24 @@ async function showChanges(session, items, approvals) {
 }
 
 /**
- * The paused state, with the session's items and the arguments that staff have changed.
+ * The paused state, with the session's items and the arguments that staff have changed. It gives nothing if a message of
+ * the run was redacted or replaced.
  * @param {any} agent @param {any} paused @param {{ id: string, item: any }[]} items @param {Approval[]} approvals @param {unknown} context
  */
 function stateOf(agent, paused, items, approvals, context) {
   const stored = byReference(items);
+  let isWhole = true;
   const restore = (value) => {
-    if (value.$stored && !stored.has(value.$stored)) throw new Unresumable();
+    if (value.$stored && !stored.has(value.$stored)) isWhole = false;
     const item = value.$stored ? { ...stored.get(value.$stored), id: value.id } : value;
-    const isAsked = (one) => one.call === item.callId && (!value.$stored || value.$stored.startsWith(`${one.message} `));
+    const isAsked = (one) => makes(item, one) && (!value.$stored || value.$stored.startsWith(`${one.message} `));
     const approval = item.type === "function_call" && approvals.find(isAsked);
     if (approval && approval.decision?.verdict === "change") return { ...item, arguments: JSON.stringify(allowedArguments(approval)) };
     return value.$stored ? item : undefined;
   };
   const text = JSON.stringify(mapStates(paused.state, (one) => mapObjects(one, restore)));
+  if (!isWhole) return undefined;
+  if (paused.hasContext && context === undefined) throw new sdk.UserError("the paused run had a context, which is not stored: give it to resume");
   if (context === undefined) return sdk.RunState.fromString(agent, text);
   return sdk.RunState.fromStringWithContext(agent, text, context instanceof sdk.RunContext ? context : new sdk.RunContext(context));
 }

@@ -7,6 +7,8 @@ export interface ResumeOptions<Context = unknown> extends NonStreamRunOptions<Co
   claim?: string[];
   /** ms after which a program that has begun to resume counts as dead. Default: 10 minutes. */
   patience?: number;
+  /** ms until the approvals of a further pause expire. */
+  within?: number;
   /** Default: that of the SDK's function run. */
   runner?: Runner;
 }
@@ -23,8 +25,8 @@ export declare class CausewaySession
   getItems(limit?: number, runContext?: object): Promise<AgentInputItem[]>;
   /** Adds items: all or none, unless they are more than a node takes in one call. */
   addItems(items: AgentInputItem[], runContext?: object): Promise<void>;
-  /** Call it after each run. If the run waits for approvals, it stores the run and puts the calls on the waiting list. */
-  pause(result: RunResult<any, any> | StreamedRunResult<any, any>): Promise<Approval[]>;
+  /** Call it after each run. If the run waits for approvals, it stores the run and puts the calls on the waiting list. They expire after `within` ms. */
+  pause(result: RunResult<any, any> | StreamedRunResult<any, any>, options?: { within?: number }): Promise<Approval[]>;
   /**
    * Goes on with a paused run, and pauses again if it must. It gives null if a decision or a claim is missing, another
    * program has the run, or a person has taken over.

@@ -10,6 +10,7 @@ import { Known, keptOf, replacedOf } from "./compaction.js";
 import { inlineFile, insertFiles } from "./file-parts.js";
 import { readHistory } from "./history.js";
 import { locate, textOfId } from "./names.js";
+import { checkGate } from "./openai-agents-gate.js";
 import { pause, resume, withLateResults } from "./openai-agents-pauses.js";
 import { Erased, MOST_MESSAGES, appendInBatch, reopen, replaceMessages } from "./replace.js";
 import { isSilenced, refuseAnswer } from "./takeover.js";
@@ -67,6 +68,7 @@ export class CausewaySession {
 
   async addItems(items, runContext = undefined) {
     if (!items.length) return;
+    checkGate();
     // The SDK gives a session the question only after the model has run.
     const isTurn = items.some(({ role }) => role === "user") && !items.some(({ type }) => type === "compaction");
     if (isTurn && this.#silenced.has(runContext)) await this.#refuse(items.filter(isQuestion));
@@ -80,7 +82,7 @@ export class CausewaySession {
     }
   }
 
-  async pause(result) { return pause(await this.#history(), result); }
+  async pause(result, options = {}) { return pause(await this.#history(), result, options); }
 
   async resume(agent, options = {}) { return resume(await this.#history(), agent, { session: this, ...options }); }
 

@@ -5,17 +5,18 @@ import { convertToModelMessages, generateId, simulateReadableStream, streamText,
 import { MockLanguageModelV4 } from "ai/test";
 import { z } from "zod";
 import { chatStore } from "@causeway-sync/client/ai-sdk";
-import { VERDICTS, duringCut, listed, recordOf } from "./approvals.mjs";
+import { OWN_VERDICTS, VERDICTS, duringCut, listed, recordOf } from "./approvals.mjs";
 import { clientOf, edges, until } from "./cluster.mjs";
 
 const usage = { inputTokens: { total: 1 }, outputTokens: { total: 1 } };
 const question = (text) => ({ id: generateId(), role: "user", parts: [{ type: "text", text }] });
-const storeAt = (edge) => chatStore(clientOf(edges[edge]));
+const storeAt = (edge, options = {}) => chatStore(clientOf(edges[edge]), options);
 
 /** A chat whose model has asked for some doses. After a result, the model repeats that result. */
-async function paused({ doses = [4750], execute = async () => "Ordered." } = {}) {
+async function paused({ doses = [4750], execute = /** @type {(context: unknown) => Promise<string>} */ (async () => "Ordered."), more = {}, route = {}, settings = {} } = {}) {
   const ordered = [], chatId = await storeAt(0).createChat(), session = clientOf(edges[0]).session(chatId);
-  const tools = { order: tool({ inputSchema: z.object({ mg: z.number() }), needsApproval: true, execute: ({ mg }) => ordered.push(mg) && execute() }) };
+  const tools = { order: tool({ inputSchema: z.object({ mg: z.number() }), needsApproval: true,
+    execute: ({ mg }, { context }) => ordered.push(mg) && execute(context), ...more }) };
   const model = new MockLanguageModelV4({ doStream: async ({ prompt }) => {
     const last = /** @type {any} */ (prompt.at(-1));
     const chunks = last.role === "tool"
@@ -25,15 +26,15 @@ async function paused({ doses = [4750], execute = async () => "Ordered." } = {})
     return { stream: simulateReadableStream({ chunks: /** @type {any[]} */ ([...chunks, finish]) }) };
   } });
   async function respond(messages) {
-    const store = storeAt(0);
+    const store = storeAt(0, settings);
     await store.saveChat({ chatId, messages });
-    const { stream } = streamText({ model, tools, messages: await convertToModelMessages(await validateUIMessages({ messages })) });
+    const { stream } = streamText({ model, tools, ...route, messages: await convertToModelMessages(await validateUIMessages({ messages })) });
     await toUIMessageStream({ stream, originalMessages: messages, generateMessageId: generateId, onEnd: (end) => store.saveChat({ chatId, messages: end.messages }) })
       .pipeTo(new WritableStream());
     return /** @type {any} */ ((await store.loadChat(chatId)).at(-1).parts.at(-1)).text;
   }
   await respond([question("Paracetamol, please.")]);
-  return { chatId, session, ordered, respond, go: (options = {}, edge = 0) => storeAt(edge).continueChat({ chatId, tools, ...options }) };
+  return { chatId, session, ordered, respond, go: (options = {}, edge = 0) => storeAt(edge).continueChat({ chatId, model, tools, ...route, ...options }) };
 }
 
 /** The chat as a page sends it after addToolApprovalResponse. */
@@ -83,7 +84,7 @@ test("a call whose program has died does not run again", async () => {
   await until(() => ordered.length);
   assert.equal(await go(), null);
   assert.match(await respond(await go({ patience: 0 })), /outcome is not known/);
-  assert.deepEqual([ordered, await recordOf(session)], [[4750], ["order 4750 approve ran"]]);
+  assert.deepEqual([ordered, await recordOf(session)], [[4750], ["order 4750 approve unknown"]]);
 });
 
 test("invalid arguments and a page's own are not run", async () => {
@@ -110,9 +111,9 @@ test("the tool runs but no model does, after a takeover or a later question", as
   }
 });
 
-test("a page's own answer leaves the same record, and an approval is taken once", async () => {
-  for (const [verdict, , doses, record] of VERDICTS.filter(([one]) => one !== "change")) {
-    const { chatId, session, ordered, respond } = await paused(), approving = await answered(chatId, true);
+test("a page may decide if the route says so, and an approval is taken once", async () => {
+  for (const [verdict, doses, record] of OWN_VERDICTS) {
+    const { chatId, session, ordered, respond } = await paused({ settings: { pageApproves: true } }), approving = await answered(chatId, true);
     await respond(await answered(chatId, verdict === "approve"));
     await assert.rejects(respond(approving), { code: "already_decided" });
     assert.deepEqual([ordered, await recordOf(session), await listed(session)], [doses, [record], undefined]);
@@ -123,4 +124,113 @@ test("a regenerated answer drops its approval", async () => {
   const { chatId, session, respond } = await paused();
   await respond((await storeAt(0).loadChat(chatId)).slice(0, 1));
   assert.deepEqual(await recordOf(session), ["order 4750 dropped", "order 4750"]);
+});
+
+test("the route's options apply once, and staff see what would run", async () => {
+  const contexts = [], { session, ordered, respond, go } = await paused({
+    execute: async (context) => String(contexts.push(context)),
+    more: { inputSchema: z.object({ mg: z.number().transform((mg) => mg * 2) }), contextSchema: z.object({ dry: z.boolean().default(true) }) },
+    route: { experimental_refineToolInput: { order: ({ mg }) => ({ mg: mg + 1 }) }, toolsContext: { order: {} }, experimental_toolApprovalSecret: "s".repeat(32) },
+  });
+  await session.decide("call_0", "approve");
+  assert.equal(await go({ experimental_refineToolInput: undefined }), null);
+  await assert.rejects(go({ toolsContext: { order: { dry: 1 } } }));
+  const [{ failure, granted }] = await session.approvals();
+  assert.deepEqual([Boolean(failure), granted, ordered], [true, undefined, []]);
+  await respond(await go());
+  assert.deepEqual([ordered, contexts, await recordOf(session), await listed(session)], [[9501], [{ dry: true }], ["order 9501 approve ran 9501"], undefined]);
+});
+
+test("a change that the route would alter is not run", async () => {
+  const { session, ordered, respond, go } = await paused({ route: { experimental_refineToolInput: { order: ({ mg }) => ({ mg: Math.min(mg, 500) }) } } });
+  await session.decide("call_0", "change", { arguments: { mg: 900 } });
+  assert.equal(await go(), null);
+  assert.match((await session.approvals())[0].failure.reason, /decided arguments/);
+  await session.closeApproval("call_0", "dropped");
+  assert.match(await respond(await go()), /approval has ended/);
+  assert.deepEqual(ordered, []);
+});
+
+test("an approval that has the model's input, as 0.8.0 stored it, runs with the schema's output", async () => {
+  const { ordered, go } = await paused({ more: { inputSchema: z.object({ mg: z.number().transform((mg) => mg * 2) }) } });
+  const chatId = await storeAt(0).createChat(), session = clientOf(edges[0]).session(chatId);
+  const part = { type: "tool-order", toolCallId: "c", state: "approval-requested", input: { mg: 10 }, approval: { id: "p", inputSchemaInput: { mg: 5 } } };
+  await session.append({ id: "a", role: "assistant", content: [part], metadata: { ui: { after: "" } } });
+  await session.askApproval("c", { tool: "order", arguments: { mg: 5 }, message: "a" });
+  await session.decide("c", "approve");
+  await go({ chatId });
+  assert.deepEqual([ordered, await recordOf(session)], [[10], ["order 5 approve ran 10"]]);
+});
+
+test("a call that the route denies by now is dropped, and one that fails has run", async (t) => {
+  t.mock.method(console, "error", () => {});
+  const denied = await paused(), failing = await paused({ execute: () => Promise.reject(new RangeError("private")) });
+  for (const { session } of [denied, failing]) await session.decide("call_0", "approve");
+  assert.match(await denied.respond(await denied.go({ toolApproval: { order: { type: "denied", reason: "Closed" } } })), /Closed/);
+  assert.deepEqual([denied.ordered, await recordOf(denied.session)], [[], ["order 4750 approve dropped"]]);
+  assert.match(await failing.respond(await failing.go()), /failed with RangeError\. It may/);
+  assert.deepEqual(await recordOf(failing.session), ["order 4750 approve ran 4750"]);
+});
+
+test("a chat goes on after its deadline", async () => {
+  const { session, ordered, respond, go } = await paused({ settings: { within: 1 } });
+  await until(async () => (await session.approvals())[0].outcome);
+  assert.match(await respond(await go()), /approval has ended/);
+  assert.deepEqual([await go(), ordered, await recordOf(session)], [null, [], ["order 4750 expired"]]);
+});
+
+test("no list of a page runs a call that waits", async () => {
+  const { chatId, session, ordered, respond, go } = await paused();
+  const [asking, answer] = /** @type {any[]} */ (await storeAt(0).loadChat(chatId)), call = answer.parts.at(-1);
+  const approved = { ...call, state: "approval-responded", approval: { ...call.approval, approved: true } };
+  const lists = [
+    [asking, { ...answer, parts: [approved] }],
+    [asking, { ...answer, parts: [{ ...approved, approval: { ...approved.approval, isAutomatic: true } }] }],
+    [asking, { ...answer, parts: [approved] }, { id: "empty", role: "assistant", parts: [] }],
+    [asking, answer, { id: "made-up", role: "assistant", parts: [{ ...approved, toolCallId: "other", approval: { id: "a", approved: true, isAutomatic: true } }] }],
+    [asking, answer, { id: "same-id", role: "assistant", parts: [
+      { ...approved, toolCallId: "done", state: "output-available", output: "", approval: { id: "b", approved: true, isAutomatic: true } },
+      { ...call, toolCallId: "next", approval: { id: "b", isAutomatic: true } }] }],
+  ];
+  for (const list of [...lists, ...lists]) await assert.rejects(respond(list), { code: "approval_waits" });
+  assert.deepEqual([ordered, await recordOf(session)], [[], ["order 4750"]]);
+  await session.decide("call_0", "approve");
+  await go();
+  assert.deepEqual(ordered, [4750]);
+});
+
+test("a page may withdraw its call, but a result that it makes up is no decision", async () => {
+  const withdrawn = await paused();
+  await withdrawn.respond(await answered(withdrawn.chatId, false));
+  assert.deepEqual(await recordOf(withdrawn.session), ["order 4750 refuse refused"]);
+
+  const { chatId, session, ordered, respond } = await paused(), approving = await answered(chatId, true), ended = structuredClone(approving);
+  Object.assign(ended.at(-1).parts.at(-1), { state: "output-available", output: "Ordered." });
+  await respond(ended);
+  await assert.rejects(respond([...approving.slice(0, -1), { ...approving.at(-1), id: "again" }]), { code: "approval_waits" });
+  assert.deepEqual([ordered, (await recordOf(session))[0]], [[], "order 4750 handed"]);
+});
+
+test("a tool that the page runs is handed to it", async () => {
+  const { session, respond, go } = await paused({ more: { execute: undefined } });
+  await session.decide("call_0", "approve");
+  const messages = /** @type {any[]} */ (await go());
+  await storeAt(0).saveChat({ chatId: session.id, messages });
+  Object.assign(messages.at(-1).parts.at(-1), { state: "output-available", output: "Shown." });
+  assert.match(await respond(messages), /Shown/);
+  assert.deepEqual(await recordOf(session), ["order 4750 approve handed"]);
+});
+
+test("only staff approve a provider's call", async () => {
+  const store = storeAt(0), chatId = await store.createChat(), session = clientOf(edges[0]).session(chatId);
+  const call = { type: "dynamic-tool", toolName: "mcp.order", toolCallId: "c", providerExecuted: true, input: {}, state: "approval-requested", approval: { id: "p" } };
+  const save = (...parts) => store.saveChat({ chatId, messages: [{ id: "a", role: "assistant", parts }] });
+  const ended = { ...call, state: "output-available", output: "", approval: { id: "p", approved: true } };
+  await save(call);
+  await save();
+  for (let tries = 0; tries < 2; tries++) await assert.rejects(save(ended), { code: "approval_waits" });
+  await session.decide("c", "approve");
+  await store.saveChat({ chatId, messages: await store.continueChat({ chatId, tools: {} }) });
+  await save(ended);
+  assert.deepEqual(await recordOf(session), ["mcp.order approve handed"]);
 });

@@ -38,3 +38,6 @@ export const VERDICTS = /** @type {const} */ ([
   ["change", { arguments: { mg: 125 } }, [125], "order 4750 change ran 125"],
   ["refuse", { reason: "Too much" }, [], "order 4750 refuse refused"],
 ]);
+
+/** The same for a program that decides and runs a call by itself. */
+export const OWN_VERDICTS = /** @type {const} */ ([["approve", [4750], "order 4750 approve handed"], ["refuse", [], "order 4750 refuse refused"]]);

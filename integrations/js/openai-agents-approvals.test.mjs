@@ -1,11 +1,11 @@
 // Tools of the Agents SDK that need an approval.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Agent, RunState, run, setTracingDisabled, tool } from "@openai/agents-core";
+import { Agent, RunState, ToolGuardrailFunctionOutputFactory, run, setTracingDisabled, tool } from "@openai/agents-core";
 import { ScriptedModel, assistantMessage, functionCall } from "@openai/agents-core/testing";
 import { z } from "zod";
 import { CausewaySession } from "@causeway-sync/client/openai-agents";
-import { VERDICTS, duringCut, listed, recordOf } from "./approvals.mjs";
+import { OWN_VERDICTS, VERDICTS, duringCut, listed, recordOf } from "./approvals.mjs";
 import { clientOf, edges, until } from "./cluster.mjs";
 
 setTracingDisabled(true);
@@ -78,7 +78,7 @@ test("a call whose program has died does not run again", async () => {
   assert.equal(await go(), null);
   await go({ patience: 0 });
   assert.match(await told(), /outcome is not known/);
-  assert.deepEqual([ordered, await recordOf(session)], [[4750], ["order 4750 approve ran"]]);
+  assert.deepEqual([ordered, await recordOf(session)], [[4750], ["order 4750 approve unknown"]]);
 });
 
 test("the result is stored if the model fails, or a person has taken over", async () => {
@@ -108,8 +108,8 @@ test("the stored run has no context and no copy of a question, and a redaction e
   assert.deepEqual([await go(), ordered, await recordOf(session)], [null, [], ["order 4750 approve dropped"]]);
 });
 
-test("a program that resumes the run itself leaves the same record", async () => {
-  for (const [verdict, , doses, record] of VERDICTS.filter(([one]) => one !== "change")) {
+test("a program that resumes the run itself is recorded as handed", async () => {
+  for (const [verdict, doses, record] of OWN_VERDICTS) {
     const { session, ordered, result, history, agentOf } = await paused(), agent = agentOf(done);
     const state = await RunState.fromString(agent, result.state.toString());
     state[verdict === "approve" ? "approve" : "reject"](state.getInterruptions()[0]);
@@ -126,4 +126,80 @@ test("a call of an agent that runs as a tool is changed", async () => {
   await session.decide("call_4750", "change", { arguments: { mg: 125 } });
   await history.resume(desk(done, done));
   assert.deepEqual([ordered, await recordOf(session)], [[125], ["order 4750 change ran 125"]]);
+});
+
+/** A run that waits for several doses, in an agent that is reached in some way. An outer call has the id of an inner one. */
+async function pausedIn(shape, doses, more = {}, options = {}) {
+  const ordered = [], session = clientOf(edges[0]).session(crypto.randomUUID()), history = new CausewaySession(clientOf(edges[0]), session.id);
+  function agentOf(isFirst, steps = [done]) {
+    const order = tool({ name: "order", description: "", parameters: z.object({ mg: z.number() }), needsApproval: true,
+      execute: ({ mg }) => ordered.push(mg) && "Ordered.", ...more });
+    const clinic = new Agent({ name: "clinic", tools: [order], model: new ScriptedModel(isFirst ? [doses.flatMap(ordering)] : steps) });
+    const model = (name, given) => new ScriptedModel([isFirst ? [functionCall(name, given, { callId: shape === "nested" ? "call_1" : "outer" })] : done]);
+    if (shape === "handoff") return new Agent({ name: "desk", model: model("transfer_to_clinic", {}), handoffs: [clinic] });
+    if (shape === "nested") return new Agent({ name: "desk", model: model("clinic", { input: "dose" }), tools: [clinic.asTool({ toolName: "clinic", toolDescription: "" })] });
+    return clinic;
+  }
+  await history.pause(await run(agentOf(true), "Please.", { session: history }), options);
+  const go = async (steps = undefined) => (await history.resume(agentOf(false, steps), { claim: ["order"] }))?.finalOutput;
+  return { session, history, ordered, go };
+}
+
+for (const shape of ["plain", "handoff", "nested"]) {
+  test(`each call has its own verdict, and one that the SDK stops is dropped: ${shape}`, async () => {
+    const { allow, rejectContent } = ToolGuardrailFunctionOutputFactory;
+    const cap = { name: "cap", run: async ({ toolCall }) => (toolCall.arguments.includes("900") ? rejectContent("No.") : allow()) };
+    const { session, ordered, go } = await pausedIn(shape, [1, 2, 3, 4, 900], { inputGuardrails: [cap] });
+    await session.decide("call_1", "change", { arguments: { mg: 10 } });
+    await session.decide("call_2", "refuse");
+    await session.decide("call_3", "change", { arguments: { mg: "some" } });
+    for (const call of ["call_4", "call_900"]) await session.decide(call, "approve");
+    assert.deepEqual([await go(), await go(), ordered.sort()], ["Done.", undefined, [10, 4]]);
+    assert.deepEqual(await recordOf(session),
+      ["order 1 change ran 10", "order 2 refuse refused", "order 3 change dropped", "order 4 approve ran 4", "order 900 approve dropped"]);
+  });
+
+  test(`a run goes on after its deadline: ${shape}`, async () => {
+    const { session, ordered, go } = await pausedIn(shape, [1], {}, { within: 1 });
+    await until(async () => (await session.approvals())[0].outcome);
+    assert.deepEqual([await go(), await go(), ordered, await recordOf(session)], ["Done.", undefined, [], ["order 1 expired"]]);
+  });
+}
+
+test("a tool that fails has run, and a tripwire drops its call", async () => {
+  const failing = await pausedIn("plain", [1], { execute: () => Promise.reject(new Error("late")) });
+  const wired = await pausedIn("plain", [1], { inputGuardrails: [{ name: "wire", run: async () => ToolGuardrailFunctionOutputFactory.throwException() }] });
+  for (const { session } of [failing, wired]) await session.decide("call_1", "approve");
+  await assert.rejects(wired.go());
+  assert.deepEqual([await failing.go(), await recordOf(failing.session)], ["Done.", ["order 1 approve ran 1"]]);
+  assert.deepEqual([await wired.go(), wired.ordered, await recordOf(wired.session)], ["Done.", [], ["order 1 approve dropped"]]);
+});
+
+test("a decision that cannot be applied uses nothing up", async () => {
+  const { session, history, ordered, go } = await pausedIn("plain", [1]);
+  await session.decide("call_1", "approve");
+  await assert.rejects(history.resume(new Agent({ name: "clinic", model: new ScriptedModel([]) })));
+  const [{ failure, granted }] = await session.approvals({ open: true });
+  assert.deepEqual([Boolean(failure), granted], [true, undefined]);
+  assert.deepEqual([await go(), ordered, await listed(session)], ["Done.", [1], undefined]);
+});
+
+test("an approval covers no later call with its id", async () => {
+  for (const mg of [1, 900]) {
+    const { session, ordered, go } = await pausedIn("plain", [1]);
+    await session.decide("call_1", "approve");
+    await Promise.allSettled([go([[functionCall("order", { mg }, { callId: "call_1" })], done])]);
+    assert.deepEqual([ordered, await recordOf(session)], [[1], ["order 1 approve ran 1"]]);
+  }
+});
+
+test("a call waits if the link breaks at the gate", async (t) => {
+  const { session, history, ordered, go } = await pausedIn("plain", [1, 2]), calls = Object.getPrototypeOf(session), { claim } = calls;
+  for (const call of ["call_1", "call_2"]) await session.decide(call, "approve");
+  const broken = t.mock.method(calls, "claim", /** @this {any} */ function (call, body, options) {
+    return body.arguments.call === "call_2" ? Promise.reject(new Error("away", { cause: { code: "no_arbiter" } })) : claim.call(this, call, body, options);
+  });
+  assert.deepEqual([await go(), (await history.getItems()).at(-1).type], [undefined, "function_call"]);
+  broken.mock.restore();
+  assert.deepEqual([await go(), ordered, await recordOf(session)], ["Done.", [1, 2], ["order 1 approve ran 1", "order 2 approve ran 2"]]);
 });

@@ -234,10 +234,10 @@ class Runs:
         for call, passage in gate.passages.items():
             approval, ruling = passage.approval, passage.ruling
             is_refused = verdict_of(approval) == "refuse" or (ruling and ruling.kind == "refused")
-            if is_foreign and find_call(items, call, approval.get("message"))[1] != passage.refusal:
-                state: State = "handed"
-            else:
-                state = passage.seen or ("refused" if is_refused else "dropped")
+            is_kept_out = not is_foreign or find_call(items, call, approval.get("message"))[1] == (
+                passage.refusal or ""
+            )
+            state: State = passage.seen or ("handed" if not is_kept_out else "refused" if is_refused else "dropped")
             yield from _gate.close(gate.calls, approval, state, arguments_to_run(approval) if state == "ran" else None)
 
 
