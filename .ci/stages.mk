@@ -2,7 +2,7 @@
 # The Makefile includes this file, so run these targets at the top of the repository: `make judge`.
 # docs/internals/testing.md says which stage runs which target.
 
-.PHONY: adapters-test assistant-test backups bench clean conformance cover cross crowd endurance explore fallback firewall
+.PHONY: adapters-test agents assistant-test backups bench clean conformance cover cross crowd endurance explore fallback firewall
 .PHONY: fleet frameworks-test fuzz integrations judge kubernetes-test langgraph-tests links lint-ci llama-templates
 .PHONY: llama-crowd llama-test machines-test manifests mistakes mistakes-test newest-langgraph ollama-test pairs pairs-setups
 .PHONY: patches powercuts python race release-check releases-test reproducible sim soak stress systemd-test
@@ -42,9 +42,11 @@ releases-test adapters-test: build integrations/python/.venv integrations/js/nod
 releases-test:
 	@CAUSEWAY_RELEASES=latest $(RUNNER) ./internal/testing/releases
 
-# adapters-test: the Python and JavaScript adapters, and OpenAI's SDKs (needs Python 3.14 and npm).
+# adapters-test: the Python and JavaScript adapters, OpenAI's SDKs, and 50 drawn agent programs (needs Python 3.14
+# and npm).
 adapters-test: integrations/openai/node_modules
 	@$(RUNNER) ./integrations/python ./integrations/js ./integrations/openai
+	$(AGENTS) --seed 50 --programs 50
 
 # machines-test: the cores of the manual and of configs/, with a network namespace for each machine (needs root).
 machines-test: build
@@ -60,7 +62,7 @@ ASSISTANT := examples/assistant integrations/assistant
 python: client/python/.venv integrations/assistant/.venv
 	client/python/.venv/bin/ruff check -q client/python integrations/python integrations/langgraph integrations/learning integrations/models integrations/openai integrations/llama judge .ci/docs $(ASSISTANT)
 	client/python/.venv/bin/ruff format -q --check client/python integrations/python integrations/langgraph integrations/learning integrations/models integrations/openai integrations/llama judge .ci/docs $(ASSISTANT)
-	integrations/assistant/.venv/bin/mypy --config-file integrations/assistant/mypy.ini client/python/src integrations/python/bench_sessions.py $(ASSISTANT)
+	integrations/assistant/.venv/bin/mypy --config-file integrations/assistant/mypy.ini client/python/src integrations/python/bench_sessions.py judge/agents/programs $(ASSISTANT)
 	client/python/.venv/bin/mypy --config-file judge/pyproject.toml judge
 
 # integrations: tests with large programs of other projects: Kafka, Dapr, Redis clients, proxies (needs root, npm,
@@ -200,6 +202,13 @@ PAIRS := python3 -m judge.pairs $(BIN)
 pairs: build
 	$(PAIRS) $(ARGS)
 
+AGENTS := python3 -m judge.agents $(BIN)
+AGENT_PACKAGES := integrations/python/.venv integrations/js/node_modules
+# agents: 1,000 drawn agent programs ask staff before they pay, with deaths and cuts (needs Python 3.14 and npm;
+# ARGS='--seed 7 --verbose').
+agents: build $(AGENT_PACKAGES)
+	$(AGENTS) $(ARGS)
+
 CLIENTS := client/python/.venv/bin/python -m judge.clients $(BIN)
 # conformance: the same faults for the four client libraries, with tokens required (ARGS=--short).
 conformance: build client/python/.venv
@@ -293,7 +302,7 @@ endurance:
 # explore: the same tools with fresh seeds, which can meet known issues (needs root; MINUTES=10 for each part).
 explore:
 	$(MAKE) -k explore-properties explore-dense explore-seeds explore-judge-none explore-judge-neighbours explore-judge-pack explore-regions explore-pairs \
-	  judge backups powercuts soak-tests
+	  explore-agents judge backups powercuts soak-tests
 
 soak-seeds:
 	$(SHIPPED) $(GO) test -count=1 -tags soak -timeout 0 -v -run '^TestGate$$' ./sim
@@ -339,8 +348,19 @@ explore-regions: build
 explore-pairs:
 	$(MAKE) pairs-setups ARGS="--seed $(FIRST_SEED) --operations $$((500 * $(MINUTES)))"
 
-# mistakes-test: the simulator, the dense and the random tester and the judge of restores still catch every seeded mistake.
-mistakes-test: build
+explore-agents:
+	$(MAKE) agents ARGS="--seed $(FIRST_SEED) --programs $$((150 * $(MINUTES)))"
+
+# The last commit whose nodes only stored a decision, and whose adapters had no gate.
+BEFORE_GATE := 3522ffc3
+
+bin/released/%/client:
+	mkdir -p $(@D) && git archive -o $@.tar $* client && tar -xf $@.tar -C $(@D) && rm $@.tar
+
+# mistakes-test: the simulator, the dense and the random tester, the judge of restores and the tester of agent programs
+# still catch every seeded mistake.
+mistakes-test: build $(AGENT_PACKAGES) bin/released/$(BEFORE_GATE)/causeway bin/released/$(BEFORE_GATE)/client
+	python3 -m judge.agents.mistakes bin/released/$(BEFORE_GATE)/causeway bin/released/$(BEFORE_GATE)/client
 	python3 -m judge.pairs.mistakes $(BIN)
 	python3 -m judge.pairs.askers $(BIN)
 	python3 -m judge.restores $(BIN) --mistakes
