@@ -67,7 +67,14 @@ def run(args: argparse.Namespace, folder: Path) -> int:
             if verdict.broken or args.verbose:
                 report(verdict, args.verbose)
                 with (folder / "findings.log").open("a") as log:
-                    print(verdict.plan.seed, *verdict.facts.log, verdict.end, sep="\n", file=log)
+                    print(
+                        verdict.plan.seed,
+                        *verdict.facts.log,
+                        verdict.end.approvals,
+                        *(str(one)[:400] for one in verdict.end.messages),
+                        sep="\n",
+                        file=log,
+                    )
             for topic, names in counts_of(verdict).items():
                 counts.setdefault(topic, Counter()).update(names)
         print(f"up to seed {verdicts[-1].plan.seed}: {findings} findings, {time.monotonic() - began:.0f} s", flush=True)

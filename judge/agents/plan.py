@@ -22,11 +22,7 @@ class Shape:
     safeguard: str = ""
     client: str = ""
     within: int = 0
-
-    @property
-    def served(self) -> bool:
-        """Whether `serve` wakes the program. The others are told of questions and changes."""
-        return self.framework == "langgraph"
+    served: bool = False  # `serve` wakes the program; else the tester tells it of questions and changes
 
     def traits(self) -> list[str]:
         named = {name: getattr(self, name) for name in vars(self) if name not in ("language", "framework")}
@@ -91,7 +87,8 @@ def draw(seed: int) -> Plan:
     count = rng.choice((1, 2, 2, 3))
     calls = tuple(Call(rng.choice((20, 90, 900)), rng.choice(verdicts), rng.choice(deaths)) for _ in range(count))
     rounds = draw_rounds(rng, shape, count)
-    return Plan(seed, shape, calls, rng.random() < 0.7, rng.random() < 0.4, rounds, draw_weather(seed // BATCH))
+    reuses_ids = rng.random() < 0.4 and shape.framework != "agents"  # that SDK rejects an id that a run has used
+    return Plan(seed, shape, calls, rng.random() < 0.7, reuses_ids, rounds, draw_weather(seed // BATCH))
 
 
 def draw_shape(rng: random.Random) -> Shape:
@@ -105,7 +102,9 @@ def draw_shape(rng: random.Random) -> Shape:
             return draw_graph(rng, shape)
         case "agents":
             nesting = rng.choice(("flat", "flat", "handoff", "as_tool"))
-            return replace(shape, nesting=nesting, safeguard=rng.choice(("", "", "guardrail")))
+            return replace(
+                shape, nesting=nesting, safeguard=rng.choice(("", "", "guardrail")), served=rng.random() < 0.3
+            )
         case "ai":
             return replace(shape, safeguard=rng.choice(("", "cap")))
     return shape
@@ -119,7 +118,7 @@ def draw_graph(rng: random.Random, shape: Shape) -> Shape:
     if rng.random() < 0.25:
         nesting, layout, asks = rng.choice(KNOWN_GRAPHS)
     client = rng.choice(("blocking", "async")) if shape.language == "python" else ""
-    shape = replace(shape, layout=layout, asks=asks, nesting=nesting, client=client)
+    shape = replace(shape, layout=layout, asks=asks, nesting=nesting, client=client, served=True)
     return shape if asks == "gate" else replace(shape, within=0, guard=rng.choice((shape.guard, shape.guard, "none")))
 
 

@@ -48,6 +48,8 @@ async def live(life: Life, commands: asyncio.Queue[Json]) -> None:
         match life.program.framework:
             case "langgraph":
                 await reporting(life, lambda: graphs.serve(life, client))
+            case "agents" if life.program.served:
+                await reporting(life, lambda: agents_sdk.serve(life, client))
             case "agents":
                 await obey(life, agents_sdk.Program(life, client), commands)
             case "http":

@@ -4,6 +4,7 @@ import { Agent, ToolGuardrailFunctionOutputFactory as Guardrail, run, setTracing
 import { ScriptedModel, assistantMessage, functionCall, modelResponder } from "@openai/agents-core/testing";
 import { z } from "zod";
 import { CausewaySession } from "@causeway-sync/client/openai-agents";
+import { serve } from "@causeway-sync/client/serve";
 
 /** @typedef {import("./life.mjs").Life} Life */
 
@@ -33,10 +34,12 @@ function build(life) {
 /** @param {Life} life @param {any} client */
 export function start(life, client) {
   const agent = build(life), session = new CausewaySession(client, life.program.session);
-  return {
+  const program = {
     ask: async (text) => session.pause(await run(agent, text, { session, sessionInputCallback: session.checkTakeover }), life.deadline),
     async resume() {
       while (await session.resume(agent, { claim: life.claimed, patience: life.patience, ...life.deadline }));
     },
   };
+  if (!life.program.served) return program;
+  return serve(client, async (turn) => void await (turn.approvals?.length ? program.resume() : program.ask([])), { resumes: true, ...life.serving });
 }

@@ -6,7 +6,7 @@ from typing import Any
 
 from agents import Agent, Runner, ToolGuardrailFunctionOutput, ToolInputGuardrail, function_tool
 from agents.testing.model import ModelCall, ModelStep, ScriptedModel, assistant_message, function_call
-from causeway_sync import AsyncClient
+from causeway_sync import AsyncClient, AsyncTurn
 from causeway_sync.openai_agents import CausewaySession
 
 from judge.agents.programs.life import Life
@@ -51,10 +51,19 @@ class Program:
         self.session = CausewaySession(life.program.session, client)
         self.deadline: Any = {"within": life.program.within} if life.program.within else {}
 
-    async def ask(self, text: str) -> None:
+    async def ask(self, text: str | list[Any]) -> None:
         await self.session.pause(await Runner.run(self.agent, text, session=self.session), **self.deadline)
 
     async def resume(self) -> None:
         patience = self.life.program.patience
         while await self.session.resume(self.agent, claim=self.life.claimed, patience=patience, **self.deadline):
             pass
+
+
+async def serve(life: Life, client: AsyncClient) -> None:
+    program = Program(life, client)
+
+    async def handle(turn: AsyncTurn) -> None:
+        await (program.resume() if turn.approvals else program.ask([]))
+
+    await client.serve(handle, resumes=True, **life.serving)

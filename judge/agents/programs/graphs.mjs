@@ -92,7 +92,4 @@ function build(life, client) {
 }
 
 /** @param {Life} life @param {any} client */
-export function start(life, client) {
-  const { agent: name, label } = life.program;
-  return serve(client, graphHandler(build(life, client)), { name, label, grace: 300, patience: life.patience, signal: life.death.signal, onError: life.report });
-}
+export const start = (life, client) => serve(client, graphHandler(build(life, client)), life.serving);

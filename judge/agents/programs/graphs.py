@@ -127,9 +127,8 @@ def build(life: Life, client: Client | AsyncClient) -> Any:
 
 async def serve(life: Life, client: AsyncClient) -> None:
     program = life.program
-    options: Any = {"name": program.agent, "label": program.label, "grace": 0.3, "patience": program.patience}
     if program.client == "async":
-        await client.serve(GraphHandler(build(life, client)), stop=life.dead, **options)  # type: ignore[arg-type]
+        await client.serve(GraphHandler(build(life, client)), **life.serving)
         return
     blocking = Client(program.node, space=program.space, token=life.token)
     handler = GraphHandler(build(life, blocking))
@@ -137,7 +136,7 @@ async def serve(life: Life, client: AsyncClient) -> None:
     def serve_blocking() -> None:
         with blocking:
             try:
-                blocking.serve(handler, stop=life.dead, **options)
+                blocking.serve(handler, stop=life.dead, **life.serving)
             except Exception as error:
                 life.tell("error", text=repr(error))
 

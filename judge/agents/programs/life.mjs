@@ -19,6 +19,12 @@ export class Life {
     this.patience = program.patience * 1000;
   }
 
+  /** The options of serve. */
+  get serving() {
+    const { agent: name, label } = this.program;
+    return { name, label, grace: 300, patience: this.patience, signal: this.death.signal, onError: this.report };
+  }
+
   /** @param {string} what @param {Record<string, any>} fields */
   tell(what, fields = {}) { send({ is: what, life: this.name, ...fields }); }
 

@@ -61,5 +61,11 @@ class Life:
         return str(self.ask("pay", arguments={"ticket": ticket, "euros": euros, "account": account})["text"])
 
     @property
+    def serving(self) -> Any:
+        """The options of `serve`."""
+        program = self.program
+        return {"name": program.agent, "label": program.label, "grace": 0.3, "patience": program.patience}
+
+    @property
     def claimed(self) -> list[str]:
         return ["refund"] if self.program.guard == "claim" else []
