@@ -125,3 +125,24 @@ func TestRetriedEditOutlastsTheRemovalOfItsFirstTry(t *testing.T) {
 	}
 	enginetest.Expect(t, []*enginetest.Replica{a, b, c}, "s")
 }
+
+// A client replaces a history, and retries at a node that has got any part of the first try.
+func TestRetriedReplacementStoresEachMessageOnce(t *testing.T) {
+	t.Parallel()
+	for arrived := range 8 {
+		a, b, _ := enginetest.Indexed(t)
+		a.Do("s", session.OpenSession{})
+		a.Do("s", session.Append{Messages: []session.Draft{enginetest.Say("old")}})
+		enginetest.SyncAll(a, b)
+		for _, r := range []*enginetest.Replica{a, b} {
+			if err := r.Rewrite("s", "k", nil, enginetest.Say("one"), enginetest.Say("two"), enginetest.Say("three")); err != nil {
+				t.Fatal(err)
+			}
+			b.Pull(a, a.Origin, arrived)
+		}
+		enginetest.SyncAll(a, b)
+		if got := b.Messages("s", session.Query{}); len(got) != 3 {
+			t.Errorf("with %d ops of the first try, the session has %s", arrived, enginetest.Marshal(t, got))
+		}
+	}
+}
