@@ -98,6 +98,25 @@ func TestEachKindOfClaimFollowsTheVerdict(t *testing.T) {
 	}
 }
 
+func TestCallStaysOfferedWhilePeopleWrite(t *testing.T) {
+	t.Parallel()
+	a, _ := ordering(t)
+	want := func(offer string) {
+		t.Helper()
+		if got := offered(a, time.Time{}); got != offer {
+			t.Errorf("the model view has %q, want %q", got, offer)
+		}
+	}
+	a.Do("s", session.Append{Messages: []session.Draft{calling("given-up", "d"), enginetest.Say("Are you still there?")}})
+	want("waiting")
+	a.Do("s", step(session.StepChange, "c", changed))
+	want("open" + changed)
+	claim := a.Do("s", session.ClaimTool{Call: "c", By: "worker"}).Ops[0]
+	want("claimed" + changed)
+	a.Do("s", session.CompleteTool{Claim: claim.Dot, Result: []byte(`"Ordered."`)})
+	want("")
+}
+
 func TestChangedCallIsNotGrantedAsProposed(t *testing.T) {
 	t.Parallel()
 	a, _ := ordering(t, step(session.StepChange, "c", changed))

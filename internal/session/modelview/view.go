@@ -106,8 +106,8 @@ func viewOfHead(r session.Reader, space, sessionID string, m *session.Head, q se
 	v.step()
 	v.keepOldInstructions()
 	p, err := v.page(before == 0)
-	if err == nil && len(p.Open) > 0 && v.Head.HasTools {
-		err = views.VerdictsOf(&v.Source, q.Now).Apply(&p)
+	if err == nil && before == 0 && v.Head.HasTools {
+		err = views.VerdictsOf(&v.Source, q.Now).Apply(&p, v.line.has, q.Allowance)
 	}
 	if err != nil {
 		return session.ModelPage{}, fmt.Errorf("turns of session %s: %w", sessionID, err)

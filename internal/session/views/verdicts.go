@@ -10,6 +10,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/format/large"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/approvals"
+	"github.com/causeway-sync/causeway/internal/session/waiting"
 )
 
 // Verdicts applies the approvals of a session to its tool calls: to claims, and to the list of open calls.
@@ -146,9 +147,14 @@ const (
 )
 
 // Apply moves the open calls of a page that must not run to its held calls, and gives the others their decided arguments.
-func (v *Verdicts) Apply(p *session.ModelPage) error {
+// shown reports whether the model sees the message at a slot.
+func (v *Verdicts) Apply(p *session.ModelPage, shown func(slot uint64) bool, allowance *session.Allowance) error {
+	earlier, err := v.earlierCalls(p.Open, shown)
+	if err != nil {
+		return err
+	}
 	var open []session.OpenCall
-	for _, call := range p.Open {
+	for _, call := range append(earlier, p.Open...) {
 		a, err := v.ofCall(call.ID, call.Message)
 		if err != nil {
 			return err
@@ -158,12 +164,15 @@ func (v *Verdicts) Apply(p *session.ModelPage) error {
 			continue
 		}
 		if refusal := cmp.Or(a.CheckRun(v.now), a.CheckArguments(call.Name, nil)); refusal != nil {
-			call.Status = heldStatus(refusal)
+			call.Status, call.Arguments = heldStatus(refusal), large.Blank(call.Arguments) // the approval has the large values
 			p.Held = append(p.Held, call)
 			continue
 		}
 		if decided := a.DecidedArguments(); decided != nil {
 			call.Arguments = slices.Clone(decided)
+		}
+		if err := allowance.Take(len(call.Arguments) + large.Size(call.Arguments)); err != nil {
+			return err
 		}
 		missing, err := v.rd.expand(&call.Arguments)
 		if err != nil {
@@ -180,6 +189,54 @@ func (v *Verdicts) Apply(p *session.ModelPage) error {
 	}
 	p.Open = open
 	return nil
+}
+
+// earlierCalls returns the calls that have an open approval and no result, and are not listed. An ordinary call is given up
+// when the conversation goes on. But people write while a manager decides, and the decided call must still be offered.
+func (v *Verdicts) earlierCalls(listed []session.OpenCall, shown func(slot uint64) bool) (calls []session.OpenCall, _ error) {
+	if !waiting.Approval.In(v.rd.Head.AllLabels()) {
+		return nil, nil
+	}
+	for a, err := range v.Record.Open() {
+		if err != nil {
+			return nil, err
+		}
+		if a.Message == "" || slices.ContainsFunc(listed, func(call session.OpenCall) bool { return call.Message == a.Message }) {
+			continue
+		}
+		at, stored, err := session.LocateMessage(v.rd.Reader, v.rd.Space, v.rd.Session, v.rd.Head, a.Message)
+		if err == nil && stored && shown(at.Slot) {
+			calls, err = v.appendOpenCall(calls, a)
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	return calls, nil
+}
+
+// appendOpenCall adds the call of an approval to a list, if the approval's message makes that call and nothing has answered it.
+func (v *Verdicts) appendOpenCall(calls []session.OpenCall, a *approvals.Approval) ([]session.OpenCall, error) {
+	find := CallMatcher{Reading: *v.rd}
+	m, _, err := find.callerAt(a.Message)
+	index, open, _ := find.openCall(&m, a.Call)
+	if !open {
+		return calls, err
+	}
+	own := m.calls[index]
+	t, err := v.rd.recorded(m.ID, index, own)
+	if t.Status == ToolDone || err != nil {
+		return calls, err
+	}
+	call := session.OpenCall{ID: a.Call, Name: own.Name, Arguments: []byte(argumentText(own.Arguments)), Message: m.ID, Status: cmp.Or(t.Status, ToolOpen)}
+	if t.Claim != nil {
+		call.By = t.Claim.By
+	}
+	latest, err := find.byID(a.Call)
+	if latest.message != m.ID { // a later message uses the id again
+		call.ID = session.CallName(m.ID, index)
+	}
+	return append(calls, call), err
 }
 
 func heldStatus(refusal error) string {
