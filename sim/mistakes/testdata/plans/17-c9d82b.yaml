@@ -1,0 +1,379 @@
+# Written by the simulator.
+drawn: true
+name: ""
+shows: ""
+length: 1m49.765210599s
+settle: 4m
+required: 0
+messages: true
+small_limits: true
+spread_leaders: true
+ahead_ops: 1
+wide: 1
+mixed: 70
+tool_calls: 7
+timing: {}
+nodes:
+  - {core: core-1, drift: -16.25ppm}
+  - {core: core-2, drift: -42ppm, join: 6.996961382s}
+  - {core: core-3, drift: 23.75ppm, join: 6.996961382s}
+  - {edge: edge-1, spaces: ["*"], drift: -37.25ppm, clock: -1288h7m0.085861892s, ntp: true}
+  - {edge: edge-2, spaces: ["*"], drift: 44.75ppm, clock: 976.313691ms, ntp: true, compress: true}
+  - {edge: edge-3, spaces: ["*"], drift: 13.5ppm}
+links:
+  default: {delay: 28.829672ms, jitter: 16.038749ms}
+  between:
+    - {nodes: [edge-2], direction: to, delay: 237.090895ms, jitter: 27.281262ms, loss: 8.209124600374892%, bandwidth: 161487B/s}
+time: {poll: 5.377422586s, servers: [{name: ntp-3, delay: 16.771248ms, jitter: 3.299465ms, conduct: lying, by: 224.236223ms, from: 24.629679861s, for: 6.265852886s}, {name: ntp-2, delay: 18.49226ms, jitter: 13.182919ms}, {name: ntp-1, delay: 15.785113ms, jitter: 15.655269ms}]}
+workload: {clients: 5, sessions: 7, every: 4s, batch: 4, roam: 28.037613022200353%, same: 10.33146902242017%, keyed: 46.766682137516336%, core: 5.838304715344078%, reply: 7.864815573770674%, after: 100%, mix: {open: 0, append: 50, patch: 15, add: 6, insert: 4, move: 3, erase: 1, read: 12}, ttl: 11.623705976s}
+calls:
+  - {at: 109.106444ms, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 250.141379ms, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 436.411365ms, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 567.409383ms, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 9.068s}, {after: 10.605s, node: edge-3, always: true}]}
+  - {at: 938.547339ms, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1.064834568s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1.144392722s, client: typist1, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 5.44s, always: true}, {after: 9.128s}]}
+  - {at: 1.640074384s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1.756129218s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1.801190877s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.376s, node: edge-1}]}
+  - {at: 1.922753074s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.708s}, {after: 16.282s, node: edge-2}]}
+  - {at: 1.979492046s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 2.22146896s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 2.284760717s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 2.430046501s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 2.601631305s, client: typist1, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 6.831s}]}
+  - {at: 2.674663196s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 3.327977244s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 3.419753441s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 3.419890665s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 3.607556404s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 3.831319714s, client: typist0, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 8.503s}, {after: 14.921s, node: edge-3, always: true}]}
+  - {at: 3.905500077s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 3.934652515s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 4.165558709s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 4.3937859s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 4.466511864s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 4.801962579s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 4.8823331s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 4.961768918s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.044241688s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.068527074s, client: typist1, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 1.735s}]}
+  - {at: 5.32853206s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.374990125s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.462206755s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.673s}, {after: 10.212s, always: true}]}
+  - {at: 5.665326156s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 5.756164582s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.840231185s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 5.933114854s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 6.015771249s, client: typist0, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 2.613s}]}
+  - {at: 6.138342215s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 6.222341434s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 6.610072195s, client: typist1, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 6.225s, node: edge-2}]}
+  - {at: 6.894984474s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 6.962778723s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 7.056044834s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 7.361026819s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 7.493342447s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.567s, always: true}, {after: 3.559s}]}
+  - {at: 7.597385667s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 7.85318063s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 7.981303197s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 8.146177676s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 8.318358924s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 8.659503622s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 8.731543043s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 8.764303728s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 8.794962335s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 8.858241858s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 8.891921018s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 9.007198019s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 9.146074962s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 9.665009454s, client: typist0, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 8.067s}]}
+  - {at: 9.889284603s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 10.267765209s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 259ms}]}
+  - {at: 10.948004622s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 681ms}, {after: 8.082s}]}
+  - {at: 11.161598613s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 11.288046572s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 11.541212157s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 11.676454887s, client: typist0, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 6.753s, node: edge-2}]}
+  - {at: 11.795832565s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 11.925513624s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 12.143442581s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 9.022s}, {after: 13.883s}]}
+  - {at: 12.742033944s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 12.99874419s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 13.076946757s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 13.123217283s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 13.280461219s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 13.568649133s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 14.188148427s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 14.216834315s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 14.340622063s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 14.563571222s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 14.604730893s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 14.675083661s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 14.69228005s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 14.813397257s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 14.968499849s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 15.101615992s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 15.306095633s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 15.476336766s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.912s, node: edge-1}]}
+  - {at: 15.856570001s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 15.901648715s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 16.185952126s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 16.231793678s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.213s, node: edge-1}]}
+  - {at: 16.267703837s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 16.279084332s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.048s, always: true}]}
+  - {at: 16.299852251s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.476s}, {after: 10.795s, node: edge-1}]}
+  - {at: 16.549559429s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 16.615094085s, client: typist0, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 5.807s, always: true}, {after: 7.855s, node: edge-2}]}
+  - {at: 16.822476328s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 16.935199913s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 17.033037493s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 17.087420594s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 17.913147066s, client: typist0, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 6.21s}]}
+  - {at: 17.984325345s, client: typist1, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 7.654s}]}
+  - {at: 18.007628651s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 18.02523211s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 18.382318316s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 18.502531428s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 18.505203423s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 18.794699212s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 18.85021884s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 18.854823027s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 18.908037803s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 18.94767123s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 19.082339851s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 19.272927588s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 19.371200655s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.143s}]}
+  - {at: 19.410817821s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 19.519829073s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 19.614971588s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 19.643749351s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 19.848901982s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 19.861322305s, client: typist1, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 1.566s}]}
+  - {at: 20.096747668s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 20.317843733s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 20.471757077s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 20.590611082s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 20.690741153s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 20.807977298s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 20.870614734s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 21.009564974s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 21.253761413s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 21.413702434s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 21.476043975s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 21.512347021s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 21.772601518s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 2.779s, always: true}]}
+  - {at: 21.815885101s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 21.828288625s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 21.96991997s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 22.035552527s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 22.083517828s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 22.333137422s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 22.365425616s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 22.493958527s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 22.519600215s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 22.527005199s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 22.547320603s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 22.866231308s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 22.969034095s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 23.263943795s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 23.289774452s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 23.370652723s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.024s}, {after: 11.066s}]}
+  - {at: 23.688247532s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 23.741359859s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 1.76s}, {after: 2.39s, node: edge-1}]}
+  - {at: 23.855606348s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 24.075184978s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 24.126791023s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 24.447735187s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 24.485360289s, client: typist1, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 6.518s}, {after: 13.393s}]}
+  - {at: 24.720511042s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 24.795020481s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 25.280567449s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 25.418399324s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 25.577512161s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 26.093951902s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 26.169362293s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 26.735133207s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 26.764752884s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 26.876408013s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 27.008934464s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 27.109891343s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 27.149335674s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 27.243460133s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 27.263885745s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 3.667s}, {after: 9.501s, always: true}]}
+  - {at: 27.390180879s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 27.448775926s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 27.62700114s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 27.746581019s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 27.777343788s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 27.814694152s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 27.878042882s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 28.033555869s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 28.263420037s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 28.499426102s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 28.513710862s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 28.526204904s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 28.847196112s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 28.997073299s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 29.295877177s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 29.425536313s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 30.138409069s, client: typist1, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 7.584s, node: edge-1, always: true}, {after: 11.53s, node: edge-2, always: true}]}
+  - {at: 30.141462425s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 30.160323371s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 30.16250149s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 30.164995921s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 30.217601486s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 30.247784561s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 6.834s}, {after: 9.989s}]}
+  - {at: 30.249708366s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.522s}]}
+  - {at: 30.331984175s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 30.471629937s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 30.565547416s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.452s}]}
+  - {at: 30.586775189s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 30.839809938s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 31.547789935s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 31.987208509s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 32.283806303s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 736ms, node: edge-2}, {after: 2.406s}]}
+  - {at: 32.362505006s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 32.632327382s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 2.197s}]}
+  - {at: 32.796308222s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 32.97616734s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 33.107858769s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 33.357246247s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.254s}]}
+  - {at: 33.431250007s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 33.767351334s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.005s}]}
+  - {at: 33.963723213s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 34.028645469s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 8.574s}]}
+  - {at: 34.356505684s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.829s}]}
+  - {at: 34.403191564s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 34.586245637s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 34.720319068s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 34.904212874s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 35.470731965s, client: typist1, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 3.843s, always: true}]}
+  - {at: 35.538079817s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 35.559390302s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 35.719029771s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 35.846819184s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 35.904065868s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 35.964572824s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 36.052323855s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 36.219532635s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 36.36980529s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 36.474589058s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 36.514057966s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 36.569171757s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 36.614763926s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 37.303708223s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 37.366321407s, client: typist1, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 981ms}]}
+  - {at: 37.412191642s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 598ms}]}
+  - {at: 37.866540448s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 38.105647219s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 38.134115184s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 38.146300364s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 38.152365499s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 38.311537949s, client: typist1, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 4.038s, always: true}]}
+  - {at: 38.548654979s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 38.630158978s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 38.770905314s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 39.276943053s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 39.396403583s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 39.499364951s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 39.546501942s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 39.623274617s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 39.772038951s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 40.121667756s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 40.266893144s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 40.336539522s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 40.454292532s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 40.622845091s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 40.825682132s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 40.922733767s, client: typist1, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 8.618s}]}
+  - {at: 41.539096874s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.105s}, {after: 2.987s}]}
+  - {at: 42.097294957s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 42.106224136s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 42.212064357s, client: typist1, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 615ms, always: true}]}
+  - {at: 42.216765414s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.568s, node: edge-1}, {after: 10.408s}]}
+  - {at: 42.257581298s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 42.31086971s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 42.569128203s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 42.807843999s, client: typist1, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 1.314s}]}
+  - {at: 42.822903638s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 43.19059273s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 308ms, node: edge-2}]}
+  - {at: 43.378846944s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 43.388745728s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 43.407801011s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 43.562726068s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.305s}, {after: 10.882s, node: edge-2, always: true}]}
+  - {at: 43.773405036s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 43.806551814s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 43.825721281s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 43.894652617s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 43.963337563s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 44.036818555s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 44.111851602s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 44.366887559s, client: typist1, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 8.874s}, {after: 15.396s}]}
+  - {at: 44.427806564s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 44.76574893s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 44.7835876s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 44.994757395s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 45.13112962s, client: typist0, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 814ms}, {after: 5.581s}]}
+  - {at: 45.147465955s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 45.296301163s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 45.66061182s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.351s}]}
+  - {at: 45.913876074s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.831s, node: edge-2}]}
+  - {at: 46.083312816s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.074s}]}
+  - {at: 46.200513946s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 46.408375436s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 46.523592945s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 46.618547382s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 46.690786088s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 46.849389841s, client: typist1, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 47.237041842s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.211s, node: edge-3}, {after: 2.917s, always: true}]}
+  - {at: 47.275846994s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 47.39713395s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 47.630716238s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 47.698855292s, client: typist1, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 48.001584878s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 48.00167342s, client: typist1, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 4.422s, node: edge-3}]}
+  - {at: 48.04995222s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.258s, always: true}, {after: 5.126s}]}
+  - {at: 48.087773082s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 48.261532397s, client: typist0, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 1.633s}, {after: 8.789s, always: true}]}
+  - {at: 48.32513985s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 48.438571947s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 48.587736633s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 48.62039255s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 48.675544595s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 48.764485305s, client: typist0, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 5.571s, always: true}]}
+  - {at: 48.794352364s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 49.002190858s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 49.10114355s, client: typist1, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 6.786s}]}
+  - {at: 49.345504095s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 49.360771955s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 49.438496654s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 49.508326647s, client: typist0, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.039s, node: edge-1}, {after: 11.906s, node: edge-2, always: true}]}
+  - {at: 49.547085586s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 49.649150902s, client: typist0, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 49.732147849s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+faults:
+  - {at: 0s, for: 49.765210599s, slow_disk: {nodes: [edge-1, edge-2, edge-3], by: 1.07279827s}}
+  - {at: 1.055788754s, for: 755.003557ms, crash: {nodes: [edge-2]}}
+  - {at: 11.08525291s, for: 102.991335ms, clock_step: {nodes: [core-1], by: 11h14m4.748630971s}}
+  - {at: 12.002703479s, trespass: {nodes: [edge-1]}}
+  - {at: 13.304386593s, for: 120.527183ms, partition: {nodes: [edge-1, edge-3], direction: to}}
+  - {at: 13.447106681s, clock_step: {nodes: [core-1], by: -11h14m4.748630971s}}
+  - {at: 18.059843669s, for: 1.03762776s, crash: {nodes: [edge-3]}}
+  - {at: 18.374590773s, for: 1.919515328s, partition: {nodes: [core-3], direction: to}}
+  - {at: 19.023191847s, for: 1.051318575s, stop: {nodes: [edge-2]}}
+  - {at: 22.299985229s, for: 721.303474ms, crash: {nodes: [edge-3]}}
+  - {at: 29.580062283s, for: 833.122306ms, crash: {nodes: [edge-1]}}
+  - {at: 29.909685223s, for: 822.182501ms, crash: {nodes: [edge-3]}}
+  - {at: 33.422367197s, for: 100.420218ms, stop: {nodes: [edge-3]}}
+  - {at: 38.263215998s, for: 169.085476ms, crash: {nodes: [edge-2]}}
+  - {at: 40.888771924s, for: 810.427342ms, partition: {nodes: [core-1, core-2, core-3, edge-1, edge-2], from: [core-3]}}
+  - {at: 40.974583735s, for: 351.826195ms, crash: {nodes: [edge-2]}}
+  - {at: 43.250690153s, for: 2.15734113s, upgrade: {nodes: [core-2]}}
+  - {at: 45.591066388s, for: 3.808241595s, disk_reserve: {nodes: [edge-2]}}
+  - {at: 45.77088018s, for: 628.25253ms, stop: {nodes: [edge-1]}}
+  - {at: 45.906300131s, for: 892.385288ms, stop: {nodes: [edge-1]}}
+  - {at: 51.095495805s, for: 42.766948177s, partition: {nodes: [edge-2]}}
+  - {at: 58.145558808s, for: 4.355714474s, revoke: {nodes: [edge-2]}}
+expect: {converge: true}
