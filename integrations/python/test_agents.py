@@ -129,7 +129,7 @@ def served(name: str, *handlers: Any) -> Iterator[None]:
     stop = threading.Event()
     with ThreadPoolExecutor() as pool:
         options = {"stop": stop, "label": f"test={name}"}
-        agents = [pool.submit(CLIENTS[site].serve, handler, **options) for site, handler in enumerate(handlers)]
+        agents = [pool.submit(CLIENTS[n].serve, one, name=f"agent-{n}", **options) for n, one in enumerate(handlers)]
         try:
             yield
         finally:
@@ -355,7 +355,8 @@ def test_a_call_that_an_earlier_release_claimed_does_not_run(name: str) -> None:
     shop = Shop()
     graph = claiming(shop, 0, approvals())
     caller = graph.invoke({"messages": ["pay:5"]}, thread(name))["messages"][-1]
-    body = {"tool": "langgraph.call", "arguments": {"call": "call-5", "of": caller.id}, "by": "old", "fallback": True}
+    body = {"tool": "langgraph.call", "arguments": {"call": "call-5", "of": caller.id}, "fallback": True}
+    body["by"] = "agent-0123456789abcdef"
     call("POST", f"{name}/tools/-/claim", body)
     assert ("begun before" in texts(decide(graph, thread(name), "approve"))[-2], shop.ran) == (True, [])
 

@@ -111,8 +111,8 @@ def test_serve_carries_out_each_verdict(name: str, form: str) -> None:
             assert chat.message(f"answer-to-{tool}:{amount}")["content"] == "done"
     assert till.ran == ["1", "20"]
     assert rows == [
-        (what("1"), "approve", "ran", what("1")),
-        (what("2"), "change", "ran", what("20")),
+        (what("1"), "approve", "handed", what("1")),
+        (what("2"), "change", "handed", what("20")),
         (what("3"), "refuse", "refused", None),
     ]
     assert '"what": "20"' in str([(one.text, getattr(one, "tool_calls", "")) for one in till.prompts[-1]]).replace(
@@ -131,7 +131,7 @@ def test_calls_of_one_message_have_their_own_verdicts(name: str, form: str) -> N
         chat.decide("call-1", "refuse")
         chat.decide("call-2", "change", what("20"))
         rows = sorted(record(name), key=str)
-    assert rows == [(what("1"), "refuse", "refused", None), (what("2"), "change", "ran", what("20"))]
+    assert rows == [(what("1"), "refuse", "refused", None), (what("2"), "change", "handed", what("20"))]
     assert (till.ran, shown(name)[-1]) == (["20"], "done")
     assert "3 left" in [one.text for one in till.prompts[-1]]
     till.check_prompts()
@@ -144,7 +144,7 @@ def test_calls_that_ran_beside_a_refused_one_are_recorded(name: str) -> None:
         waiting(name, 3)
         for call, verdict in ("call-1", "approve"), ("call-2", "refuse"), ("call-3", "approve"):
             chat.decide(call, verdict)
-        assert [row[2] for row in sorted(record(name), key=str)] == ["ran", "refused", "ran"]
+        assert [row[2] for row in sorted(record(name), key=str)] == ["handed", "refused", "handed"]
     assert sorted(till.ran) == ["1", "3"]
 
 
@@ -176,7 +176,10 @@ def test_a_second_question_shows_the_changed_arguments(name: str, form: str) -> 
         (second,) = waiting(name)
         assert second["arguments"] == what("10")
         chat.decide(second["call"], "approve")
-        assert record(name) == [(what("1"), "change", "ran", what("10")), (what("10"), "approve", "ran", what("10"))]
+        assert record(name) == [
+            (what("1"), "change", "handed", what("10")),
+            (what("10"), "approve", "handed", what("10")),
+        ]
     assert till.ran == ["10"]
 
 
@@ -234,7 +237,7 @@ def test_a_run_ends_after_whichever_write_its_agent_dies(name: str, keep_approva
         id = f"{name}-{writes}"
         has_died = serve_across_death(id, writes, build, partial(approve_and_check_end, id))
         steps = [(one["decision"]["verdict"], one["outcome"]["state"]) for one in CLIENTS[0].session(id).approvals()]
-        assert steps == [("approve", "ran")] * 2
+        assert steps == [("approve", "handed")] * 2
         if not has_died:
             break
     assert writes > 10
@@ -274,7 +277,7 @@ def test_a_decision_answers_no_second_question(name: str) -> None:
         (second,) = waiting(name)
         assert (second["question"], second["tool"], till.ran) == ("sure?", "sign", [])
         chat.decide(second["call"], "approve")
-        assert [row[2] for row in record(name)] == ["ran", "ran"]
+        assert [row[2] for row in record(name)] == ["handed", "handed"]
     assert till.ran == ["1"]
 
 
@@ -295,7 +298,7 @@ async def test_a_decision_while_no_agent_runs(name: str) -> None:
     till.graph("tool", saver()).invoke({"messages": ["sign:1"]}, thread(name))
     chat.decide("call-1", "change", what("10"))
     async with AsyncClient(EDGES[0]) as client, serving(0, name, GraphHandler(till.graph("tool", saver(client)))):
-        assert await asyncio.to_thread(record, name) == [(what("1"), "change", "ran", what("10"))]
+        assert await asyncio.to_thread(record, name) == [(what("1"), "change", "handed", what("10"))]
     assert (till.ran, shown(name)[-1]) == (["10"], "done")
 
 
@@ -369,7 +372,7 @@ def test_during_a_takeover_the_tool_runs_and_the_model_does_not(name: str, form:
         chat.take_over("Ann")
         chat.reply("I will look.")
         chat.decide("call-1", verdict)
-        assert record(name)[0][2] == ("ran" if verdict == "approve" else "refused")
+        assert record(name)[0][2] == ("handed" if verdict == "approve" else "refused")
         assert (till.ran, len(till.prompts)) == (["1"] * (verdict == "approve"), 1)
         say(name, "hello")
         chat.hand_back("Ann")
@@ -381,15 +384,15 @@ def test_during_a_takeover_the_tool_runs_and_the_model_does_not(name: str, form:
 @pytest.mark.parametrize(
     ("form", "value", "row"),
     [
-        ("review", what("10"), ("change", "ran", what("10"))),
-        ("review", what("1"), ("approve", "ran", what("1"))),
-        ("tool", "approve", ("approve", "ran", what("1"))),
-        ("tool", "on Monday", (None, "ran", what("1"))),
+        ("review", what("10"), ("change", "handed", what("10"))),
+        ("review", what("1"), ("approve", "handed", what("1"))),
+        ("tool", "approve", ("approve", "handed", what("1"))),
+        ("tool", "on Monday", (None, "handed", what("1"))),
         ("batched", {"decisions": [{"type": "reject"}]}, ("refuse", "refused", None)),
         (
             "per_call",
             {"type": "edit", "edited_action": {"name": "pay", "args": what("10")}},
-            ("change", "ran", what("10")),
+            ("change", "handed", what("10")),
         ),
     ],
 )

@@ -3,6 +3,7 @@
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 
+from ._approvals import Approval
 from ._questions import last_human_reply, open_questions
 from ._takeover import moment, taken_over
 from ._types import Document, Message
@@ -44,6 +45,13 @@ def question_before(message: str, messages: Sequence[Message]) -> Message | None
     end = next((at + 1 for at, one in enumerate(messages) if one["id"] == message), len(messages))
     earlier = list(reversed(messages[:end]))
     return next((one for one in earlier if one["role"] == "user"), next(iter(earlier), None))
+
+
+def ended_unseen(approvals: Sequence[Approval]) -> list[Approval]:
+    """The approvals of the last pause, if they were closed without their program: by a deadline, or after a failure."""
+    last = [one for one in approvals if one.get("message") == approvals[-1].get("message")]
+    is_unseen = any("failure" in one or one.get("outcome", {}).get("state") == "expired" for one in last)
+    return last if is_unseen and all(one["status"] == "closed" for one in approvals) else []
 
 
 def agenda_of(

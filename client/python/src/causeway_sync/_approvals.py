@@ -19,7 +19,6 @@ OFFLINE = "This call was not run, because the site is offline. Try again later."
 BEGUN = "This call was not run here, because it was begun before. Its outcome is not known."
 ENDED = "This call was not run, because its approval has ended."
 WAITS = "This call was not run, because it waits for a reviewer."
-UNSUPPORTED = "This call was not run, because the reviewer's decision cannot be applied to it."
 
 
 class Decision(TypedDict):
@@ -77,13 +76,6 @@ class ClaimAwaited(Problem):
 
     def __reduce__(self) -> tuple[Any, ...]:
         return Problem, (self.status, self.body)
-
-
-def read_again(calls: SessionCalls, approval: Approval) -> Steps[Approval]:
-    """The approval after a claim was granted. Another site's decision may have arrived with that claim."""
-    name = approval["call"], approval.get("message")
-    known = yield from read(calls, open=False)
-    return next((one for one in known if (one["call"], one.get("message")) == name), approval)
 
 
 def verdict_of(approval: Approval) -> Verdict | None:

@@ -135,8 +135,17 @@ class AsyncSession:
     async def edit_text(self, text: Text, *edits: TextEdit) -> Text:
         return await self._run(self._calls.edit_text(text, edits))
 
-    async def claim(self, call: str, *, by: str | None = None, fallback: bool | None = None) -> Tool:
-        return await self._run(self._calls.claim(call, {"by": by, "fallback": fallback}))
+    async def claim(
+        self,
+        call: str,
+        *,
+        by: str | None = None,
+        fallback: bool | None = None,
+        tool: str | None = None,
+        arguments: Any = None,
+    ) -> Tool:
+        body = {"by": by, "fallback": fallback, "tool": tool, "arguments": arguments}
+        return await self._run(self._calls.claim(call, body))
 
     async def complete(self, tool: Tool, result: Any, *, failed: bool = False) -> Tool:
         return await self._run(self._calls.complete(tool, result, failed))

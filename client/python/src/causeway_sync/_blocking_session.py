@@ -176,7 +176,15 @@ class Session:
         """
         return self._run(self._calls.edit_text(text, edits))
 
-    def claim(self, call: str, *, by: str | None = None, fallback: bool | None = None) -> Tool:
+    def claim(
+        self,
+        call: str,
+        *,
+        by: str | None = None,
+        fallback: bool | None = None,
+        tool: str | None = None,
+        arguments: Any = None,
+    ) -> Tool:
         """Claims a tool call before its side effect; `Problem` tool_claimed if another executor has it.
 
         If its status is "done", ``result`` has what came of it. Else it is yours: carry it out, and `complete` it.
@@ -184,8 +192,12 @@ class Session:
 
         A node that cannot rule out a second executor refuses with no_arbiter. With ``fallback=True`` it grants the
         claim instead. With ``fallback=False`` only the core decides.
+
+        With ``tool`` and ``arguments``, the claim covers each such call of the session, and ``call`` may be "-".
         """
-        return self._run(self._calls.claim(call, {"by": by, "fallback": fallback}))
+        return self._run(
+            self._calls.claim(call, {"by": by, "fallback": fallback, "tool": tool, "arguments": arguments})
+        )
 
     def complete(self, tool: Tool, result: Any, *, failed: bool = False) -> Tool:
         """Stores what came of a claimed call."""

@@ -7,7 +7,7 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from typing import Any, Protocol
 
-from ._agenda import WINDOW, Agenda, agenda_of, followed, question_before
+from ._agenda import WINDOW, Agenda, agenda_of, ended_unseen, followed, question_before
 from ._answer import log, say
 from ._approvals import Approval, ClaimAwaited
 from ._approvals import read as read_approvals
@@ -60,6 +60,8 @@ class Conversation:
         self.progress = Progress()
         self.began = time.monotonic()
         self.settled: set[tuple[str, str]] = set()  # questions and retries that are done, although no answer is here
+        self.open: list[Approval] = []  # the open approvals when those questions were settled
+        self.ended: list[Approval] = []  # see `ended_unseen`
         self.resumed: object = None  # the decisions that the handler has had and has left open
 
     async def run(self) -> None:
@@ -121,9 +123,11 @@ class Conversation:
             return None
         approvals = await self.read_open_approvals(document)
         agenda, known = await self.review(document, approvals), marks(document)
-        decided = approvals and all("decision" in one for one in approvals)
-        if self.settings.resumes and decided and self.resumed != (approvals, taken_over(document)):
-            return await self.resume(approvals, document)
+        if approvals != self.open:
+            self.open, self.ended, self.settled = approvals, [], set()
+        due = (approvals or self.ended) if all("decision" in one for one in approvals) else []
+        if self.settings.resumes and due and self.resumed != (due, taken_over(document)):
+            return await self.resume(due, document)
         work = {(q["id"], pending_retry(known.get(q["id"], {}))): q for q in agenda.answer + agenda.overdue}
         self.settled &= work.keys()
         unsettled = [key for key in work if key not in self.settled]
@@ -140,6 +144,8 @@ class Conversation:
         if not tool:
             return self.settings.patience / 3
         if tool["status"] == "done":  # agents before 0.5.0 do not mark their failures
+            if self.settings.resumes and not approvals:  # the handler may have left the question for a decision
+                self.ended = ended_unseen(await self.session._run(read_approvals(self.session._calls, open=False)))
             await self.conclude("failed" if tool.get("failed") else None)
         elif overdue:  # the claim stays open for an agent with a higher max_age
             await self.conclude("takeover" if taken_over(document) else "expired")
@@ -167,7 +173,8 @@ class Conversation:
             self.progress = Progress(question["id"], retry)
         self.progress.approvals, self.progress.awaited = approvals, None
         grace = self.progress.since + self.settings.grace - time.monotonic()
-        if grace > 0 and not await self.agent.is_here(last["decision"]["node"]):
+        site = last["decision"]["node"] if "decision" in last else question["origin"]
+        if grace > 0 and not await self.agent.is_here(site):
             return grace
         tool = await self.acquire()
         return await self.answer(question, document, tool) if tool else self.settings.patience / 3

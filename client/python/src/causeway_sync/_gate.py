@@ -78,6 +78,16 @@ def claim(
     return (yield from _claim(calls, body))
 
 
+def read_state(calls: SessionCalls, call: str, of: Any, approval: Approval) -> Steps[State]:
+    """What has become of a call whose approval was granted. The call has a claim, so this one is not granted."""
+    named = {"call": approval["call"], "message": approval.get("message", "")}
+    body = {"tool": CALL_CLAIM, "arguments": {"call": call, "of": of}, "approval": named, "fallback": True}
+    ruling = yield from _claim(calls, body, takes_back=False)
+    if _failed_with(ruling.tool, GIVEN_BACK):
+        return "dropped"
+    return "ran" if ruling.kind == "done" else "unknown"
+
+
 def claim_run(calls: SessionCalls, name: Any, *, fallback: bool | None, patience: float) -> Steps[Ruling]:
     """Claims the right to go on with a paused run. A claim that is older than ``patience`` seconds is taken over."""
     body = {"tool": RUN_CLAIM, "arguments": {"run": name}, "fallback": fallback}
@@ -87,11 +97,11 @@ def claim_run(calls: SessionCalls, name: Any, *, fallback: bool | None, patience
     return ruling
 
 
-def _claim(calls: SessionCalls, body: dict[str, Any]) -> Steps[Ruling]:
+def _claim(calls: SessionCalls, body: dict[str, Any], takes_back: bool = True) -> Steps[Ruling]:
     body = {**body, "by": "agent-gate-" + secrets.token_hex(8)}
     try:
         tool = yield from calls.claim("-", body, final="no_arbiter")
-        if _failed_with(tool, GIVEN_BACK):
+        if takes_back and _failed_with(tool, GIVEN_BACK):
             tool = yield from calls.claim("-", {**body, "over": tool["claim"]["id"]}, final="no_arbiter")
     except Problem as problem:
         if problem.code not in KINDS:

@@ -1,7 +1,7 @@
 """Answers the turns of `serve` with a compiled graph: see docs/develop/serving.md."""
 
-from collections.abc import Awaitable, Callable, Mapping
-from typing import Any, cast, overload
+from collections.abc import Awaitable, Callable, Mapping, Sequence
+from typing import Any, Self, cast, overload
 
 from langchain_core.messages import AIMessageChunk, BaseMessage
 
@@ -50,6 +50,7 @@ class GraphHandler:
         self._graph, self._context, self._config = graph, context, config or {}
         self._channel, self._prefix = rules.messages, graph.checkpointer._homes.prefix
         self._keeps, self._value_for = rules.keep_approvals, resume
+        self._failed: set[tuple[str, tuple[str, ...]]] = set()  # threads and asks that this program cannot carry out
         self._has_breakpoints = bool(graph.interrupt_before_nodes or graph.interrupt_after_nodes)
         self._streams = streams or (lambda node: not checked and node.rpartition(".")[2] not in NOT_SPEAKING)
 
@@ -65,6 +66,9 @@ class GraphHandler:
             return self._resume(turn)
         config = self._config_of(turn, has_input=True)
         standing = self._attend(turn, config) if self._keeps else None
+        if standing and standing.dropped:  # the model learns that the calls were not run
+            self._resume(turn)
+            standing = self._attend(turn, config)
         state = self._graph.get_state(config)
         if not standing and _may_lack_approval(turn, state):
             self._attend(turn, config)
@@ -78,6 +82,9 @@ class GraphHandler:
     async def _answer(self, turn: AsyncTurn) -> str:
         config = self._config_of(turn, has_input=True)
         standing = await self._aattend(turn, config) if self._keeps else None
+        if standing and standing.dropped:
+            await self._aresume(turn)
+            standing = await self._aattend(turn, config)
         state = await self._graph.aget_state(config)
         if not standing and _may_lack_approval(turn, state):
             await self._aattend(turn, config)
@@ -90,35 +97,65 @@ class GraphHandler:
 
     def _resume(self, turn: Turn) -> str:
         """Carries out the decisions on a paused run."""
-        thread, done = self._config_of(turn, has_input=False)["configurable"]["thread_id"], list[Step]()
-        while step := self._graph.checkpointer._run(thread, SaverSteps.next_step, self._policy(turn, done)):
+        saver, thread, done = self._graph.checkpointer, self._thread_of(turn), list[Step]()
+        while step := saver._run(thread, SaverSteps.next_step, self._policy(turn, done)):
+            if (thread, step.approvals) in self._failed:
+                break
             run = self._run_of_step(turn, step, done)
-            if step.action == "end":
+            if run and step.action == "end":
                 self._graph.update_state(run["config"], None, as_node=END)
                 continue
-            for part in self._graph.stream(**run):
-                self._say(turn, *part)
+            with _Rejection() as rejection:
+                for part in self._graph.stream(**run) if run else ():
+                    self._say(turn, *part)
+            if not run or rejection.happened:
+                saver._run(thread, SaverSteps.fail, step)
+                self._failed.add((thread, step.approvals))
         return ""
 
     async def _aresume(self, turn: AsyncTurn) -> str:
-        thread, done = self._config_of(turn, has_input=False)["configurable"]["thread_id"], list[Step]()
-        while step := await self._graph.checkpointer._arun(thread, SaverSteps.next_step, self._policy(turn, done)):
+        saver, thread, done = self._graph.checkpointer, self._thread_of(turn), list[Step]()
+        while step := await saver._arun(thread, SaverSteps.next_step, self._policy(turn, done)):
+            if (thread, step.approvals) in self._failed:
+                break
             run = self._run_of_step(turn, step, done)
-            if step.action == "end":
+            if run and step.action == "end":
                 await self._graph.aupdate_state(run["config"], None, as_node=END)
                 continue
-            async for part in self._graph.astream(**run):
-                self._say(turn, *part)
+            with _Rejection() as rejection:
+                if run:
+                    async for part in self._graph.astream(**run):
+                        self._say(turn, *part)
+            if not run or rejection.happened:
+                await saver._arun(thread, SaverSteps.fail, step)
+                self._failed.add((thread, step.approvals))
         return ""
+
+    def _thread_of(self, turn: Turn | AsyncTurn) -> str:
+        return str(self._config_of(turn, has_input=False)["configurable"]["thread_id"])
+
+    def _runs_tools(self, nodes: Sequence[str]) -> bool:
+        """Whether a node is a ToolNode, or cannot be found. ``nodes`` leads from the root graph to that node."""
+        graphs, found = [self._graph], []
+        for name in nodes:
+            found = [graph.nodes[name] for graph in graphs if name in graph.nodes]
+            graphs = [graph for node in found for graph in node.subgraphs]
+        return not found or any(hasattr(node.bound, "tools_by_name") for node in found)
 
     def _policy(self, turn: Turn | AsyncTurn, done: list[Step]) -> Policy:
         silenced, gives_up = bool(taken_over(turn.document)), turn.attempt == ATTEMPTS and not done
-        return Policy(self._value_for, silenced, gives_up, self._has_breakpoints, turn.id)
+        return Policy(self._value_for, silenced, gives_up, self._has_breakpoints, turn.id, self._runs_tools)
 
-    def _run_of_step(self, turn: Turn | AsyncTurn, step: Step, done: list[Step]) -> dict[str, Any]:
-        """The arguments of the run for a step, which is added to ``done``."""
+    def _run_of_step(self, turn: Turn | AsyncTurn, step: Step, done: list[Step]) -> dict[str, Any] | None:
+        """The arguments of the run for a step, which is added to ``done``, or None if the step fails.
+
+        The program may have been mended since a failure was stored, so the graph runs once more.
+        """
         from langgraph.types import Command  # the saver alone needs only langgraph-checkpoint
 
+        is_retry = step.has_failed and step.may_retry
+        if (step in done and step.has_failed) or (step.action == "fail" and not is_retry):
+            return None
         if step in done:
             raise CausewayError(f"the graph did not go on from the checkpoint {step.checkpoint}")
         done.append(step)
@@ -188,6 +225,21 @@ class GraphHandler:
     def _say(self, turn: Turn | AsyncTurn, message: BaseMessage, about: Mapping[str, Any]) -> None:
         if isinstance(message, AIMessageChunk) and self._streams(about["langgraph_node"]):
             turn.write(message.text)
+
+
+class _Rejection:
+    """Catches the error by which LangGraph rejects the answer to an interrupt. The interrupt can be answered again."""
+
+    happened = False
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, kind: object, error: BaseException | None, trace: object) -> bool:
+        from langgraph.errors import is_invalid_resume
+
+        self.happened = error is not None and is_invalid_resume(error)
+        return self.happened
 
 
 def _may_lack_approval(turn: Turn | AsyncTurn, state: Any) -> bool:

@@ -28,7 +28,9 @@ from ._homes import MISSING
 from ._session import SessionCalls
 from ._threads import approvals, deltas, edits
 from ._threads.archive import INTERRUPT, RESUME, Entry, Foreign, Place, place_of, text_of
+from ._threads.asks import Ask
 from ._threads.attachments import insert_files, without_files
+from ._threads.gated import Call
 from ._threads.link import Link, log
 from ._threads.merge import Rules
 from ._threads.messages import name_of
@@ -107,7 +109,7 @@ class SaverSteps:
             origin = self.thread.archive.checkpoints.get(("", found.checkpoint["id"])) if found else None
             run = run_of({"configurable": config["configurable"] | (found.config["configurable"] if found else {})})
             yield from self.link.reading(lambda: approvals.check_resume(self.reader, origin, decisions, run))
-        if found and not ns and not travels:
+        if found and not travels:
             values = caller.decisions if isinstance(caller, Start) else {}
             yield from self.recorder.prepare(found, values, trusted=DECIDED in config["configurable"])
         if found and not isinstance(caller, View):
@@ -236,6 +238,7 @@ class SaverSteps:
             yield from self._logging(self._ask_again(questions))
         cancels = metadata.get("source") == "input" and DECIDED not in config["configurable"]
         if not ns and (cancels or at_rest(checkpoint["channel_values"])):
+            link.ended.clear()
             yield from self._logging(self.recorder.close())
         if self.thread.labelled and not ns:
             yield from self._logging(self._relabel())
@@ -305,20 +308,23 @@ class SaverSteps:
     def _awaited(self, stopped: bool = False) -> Steps[list[Entry]]:
         return self.link.reading(lambda: approvals.awaited(self.reader, stopped))
 
-    def has_approval(self) -> Steps[bool]:
-        """Whether a run with ``keep_approvals`` has asked a person, and has not ended."""
-        if self.rules.keep_approvals and not self.thread.version:
+    def asked_about(self, call: Call) -> Steps[tuple[dict[Ask, Approval], bool]]:
+        """The approvals of a call, and whether its run has ``keep_approvals`` and has asked a person."""
+        if self.rules.keep_approvals and call.is_claimed and not self.thread.version:
             yield from self.link.refresh()
-        return any(self.rules.keep_approvals or one.get("kept") for one in (yield from self._awaited()))
+        is_kept = any(self.rules.keep_approvals or one.get("kept") for one in (yield from self._awaited()))
+        return (yield from self.recorder.asked_about(call.caller or call.task, call.id)), is_kept
 
-    def decided(self, call: str, message: Any) -> Steps[Approval | None]:
-        """The open approval of a tool call, if it has a decision."""
-        name = name_of(message) if isinstance(message, str) else None
-        own = (one for one in (yield from self.recorder.open_approvals()) if "decision" in one)
-        return next((one for one in own if (one["call"], one.get("message")) == (call, name)), None)
+    def note_ended(self, call: Call) -> Steps[None]:
+        """Tells that a later interrupt of the call's task is not about this call."""
+        self.link.ended.add((call.caller, call.id))
+        yield from ()
 
     def next_step(self, policy: Policy) -> Steps[Step | None]:
         return self.recorder.next_step(policy)
+
+    def fail(self, step: Step) -> Steps[None]:
+        return self.recorder.fail(step)
 
     def has_stored(self, message: str, pause: float) -> Steps[bool]:
         """Whether the session has a message. If not, it pauses, so that LangGraph can hand over its next write."""

@@ -60,7 +60,10 @@ class _Turn:
     """Counts from 1 in this process."""
     _write: Callable[[str], object]
     approvals: list[Approval] = field(default_factory=list, kw_only=True)
-    """With the option ``resumes``: the decided approvals that the handler is to carry out and close."""
+    """With the option ``resumes``: the decided approvals that the handler is to carry out and close.
+
+    If the last ones have expired, or were dropped after a failure, the handler gets those, with the status "closed".
+    """
     stopped: bool = field(default=False, init=False)
     """The answer is no longer wanted."""
 

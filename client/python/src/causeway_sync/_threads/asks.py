@@ -5,18 +5,20 @@ The name of each approval is stored beside the interrupt, in an entry of the kin
 
 import hashlib
 import json
-from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import asdict, dataclass, replace
 from typing import Any, Literal
 
-from langchain_core.messages import AIMessage, ToolMessage
-
 from .._approvals import Approval, arguments_to_run, verdict_of
-from .archive import INTERRUPT, RESUME, Entry, place_of
-from .messages import WORD, from_stored, name_of
+from .archive import RESUME, Entry, place_of
+from .messages import WORD, name_of
+from .pauses import Pause, as_list, last_asking, pause_of, paused
 from .reader import Reader
 
-SENDS = "__pregel_tasks"
+GATE = "causeway.approval"  # the type of the interrupt by which `ToolClaims` asks
+
+type Form = Literal["gate", "batch", "call", "plain"]  # the gate's, the two of HumanInTheLoopMiddleware, or any other
+type Ended = Collection[tuple[str, str]]  # message and id of the calls that have left the gate without an interrupt
 
 
 @dataclass(frozen=True)
@@ -27,19 +29,26 @@ class Ask:
     checkpoint: str
     task: str
     interrupt: str
-    round: int  # how many interrupts the task had passed
-    form: Literal["batch", "call", "plain"]  # HumanInTheLoopMiddleware's two modes, or any other interrupt
+    round: int  # how many interrupts the task had passed; at the gate, how many approvals the call had
+    form: Form
     index: int  # in a batch
-    tool_call: str  # empty if the root graph's state has no such call
+    tool_call: str  # empty if the interrupt is not tied to one call
     message: str  # empty if the session lacks the calling message
     name: str = ""  # the approval's call
-
-    @property
-    def order(self) -> tuple[str, int]:
-        return self.checkpoint, self.round
+    caller: str = ""  # the id of the calling message in the graph's state
+    alone: bool = False  # no other call of the task can take the answer
 
     def names(self, approval: Approval) -> bool:
         return approval["call"] == self.name and self.message in ("", approval.get("message"))
+
+    def is_about(self, caller: str, call: str) -> bool:
+        return self.tool_call == call and (not self.caller or name_of(self.caller) == name_of(caller))
+
+    def members(self) -> dict[str, Any]:
+        """What an entry stores. Workers of 0.8.0 fail on an ask with further fields, so those lie beside it."""
+        ask = asdict(self)
+        further = {name: ask.pop(name) for name in ("caller", "alone")}
+        return {"asks": [ask], "further": further}
 
 
 @dataclass(frozen=True)
@@ -50,57 +59,29 @@ class Request:
     tool: str | None
     arguments: Any
     question: Any
+    pause: Pause
+    schema: Any  # of the answer, if the interrupt has one
+    within: float | None = None
 
 
 def stored_asks(reader: Reader, checkpoints: Iterable[Entry]) -> list[Ask]:
+    """The earliest first."""
     entries = (one for entry in checkpoints for one in reader.thread.archive.tasks.get(place_of(entry), {}).values())
-    return [Ask(**ask) for one in entries for ask in one.get("asks", ())]
+    return [
+        Ask(**ask, **one.get("further", {"caller": ask["message"]}))
+        for one in sorted(entries, key=lambda one: one["at"])
+        for ask in one.get("asks", ())
+    ]
 
 
 def with_approvals(asks: Iterable[Ask], approvals: Sequence[Approval]) -> dict[Ask, Approval]:
     return {ask: approval for ask in asks for approval in approvals if ask.names(approval)}
 
 
-def changed_before(ask: Ask, asks: Mapping[Ask, Approval]) -> Any:
+def changed_before(ask: Ask, earlier: Mapping[Ask, Approval]) -> Any:
     """The arguments that the decision on an earlier question has given to an ask's call, or None."""
-    same = [one for one in asks if ask.tool_call and (one.tool_call, one.message) == (ask.tool_call, ask.message)]
-    changes = [one for one in same if one.order < ask.order and verdict_of(asks[one]) == "change"]
-    return arguments_to_run(asks[max(changes, key=lambda one: one.order)]) if changes else None
-
-
-def paused(reader: Reader) -> list[Entry]:
-    """The checkpoints from which a run may go on."""
-    return [*reader.thread.heads("")[:1], *reader.waiting()]
-
-
-def has_list(reader: Reader, entry: Entry) -> bool:
-    """Whether a checkpoint has its messages, which that of a DeltaChannel does not."""
-    return isinstance(reader.values.resolve(entry["values"].get(reader.rules.messages, {})), list)
-
-
-def messages_of(reader: Reader, entry: Entry) -> list[Any]:
-    if has_list(reader, entry):
-        return list(reader.values.decode(entry["values"][reader.rules.messages]))
-    return [from_stored(line.at()) for line in reader.thread.conversation.lines.values() if line.shown]
-
-
-def written_results(reader: Reader, entry: Entry) -> dict[str, ToolMessage]:
-    """The results that the finished tasks of a checkpoint have written, by call."""
-    updates = map(reader.values.decode, reader.thread.archive.written(entry, reader.rules.messages or ""))
-    written = (one for some in updates for one in (some if isinstance(some, list) else [some]))
-    return {one.tool_call_id: one for one in written if isinstance(one, ToolMessage)}
-
-
-def open_calls(messages: Sequence[Any]) -> tuple[str, list[Any]]:
-    """The name of the model's last message, and its calls that have no result."""
-    answered = set()
-    for message in reversed(messages):
-        if isinstance(message, ToolMessage):
-            answered.add(message.tool_call_id)
-        elif isinstance(message, AIMessage):
-            calls = [call for call in message.tool_calls if call["id"] and call["id"] not in answered]
-            return name_of(message.id) if message.id else "", calls
-    return "", []
+    same = [earlier[one] for one in earlier if ask.tool_call and one.is_about(ask.caller, ask.tool_call)]
+    return next((arguments_to_run(one) for one in reversed(same) if verdict_of(one) == "change"), None)
 
 
 def given_values(reader: Reader, ask: Ask) -> list[Any]:
@@ -110,11 +91,11 @@ def given_values(reader: Reader, ask: Ask) -> list[Any]:
     return list(next(lists, []))
 
 
-def requests_of(reader: Reader, entry: Entry, approvals: Sequence[Approval]) -> list[Request]:
+def requests_of(reader: Reader, entry: Entry, approvals: Sequence[Approval] = (), ended: Ended = ()) -> list[Request]:
     """What the unfinished tasks of a checkpoint ask. A decision never answers a second question about one call."""
     known = {ask.key: ask for ask in stored_asks(reader, [entry])}
     found: list[Request] = []
-    for request in _unnamed_requests(reader, entry):
+    for request in _unnamed_requests(reader, entry, known, ended):
         ask = request.ask
         wanted = ask.tool_call if ask.message else ask.interrupt
         named = replace(ask, name=wanted)
@@ -125,52 +106,43 @@ def requests_of(reader: Reader, entry: Entry, approvals: Sequence[Approval]) -> 
     return found
 
 
-def pending_requests(reader: Reader, approvals: Sequence[Approval]) -> list[Request]:
-    return [one for entry in paused(reader) for one in requests_of(reader, entry, approvals)]
+def pending_requests(reader: Reader, approvals: Sequence[Approval] = (), ended: Ended = ()) -> list[Request]:
+    return [one for entry in paused(reader) for one in requests_of(reader, entry, approvals, ended)]
 
 
-def _unnamed_requests(reader: Reader, entry: Entry) -> Iterator[Request]:
-    archive, decode = reader.thread.archive, reader.values.decode
-    interrupts = archive.interrupts(entry)
-    if not interrupts:
-        return
-    caller, calls = open_calls(messages_of(reader, entry))
-    line = reader.thread.conversation.lines.get(caller)
-    message = caller if line and line.shown and "held" not in line.stored else ""
-    for task, _, encoded in interrupts:
-        entries = archive.tasks[place_of(entry)].values()
-        asking = (one for one in entries if one["task"] == task and any(w[1] == INTERRUPT for w in one["writes"]))
-        last = max(asking, key=lambda one: one["at"])
-        round = sum(len(decode(value)) for _, channel, value in last["writes"] if channel == RESUME)
-        raised, sent = decode(encoded), _sent_calls(reader, entry, last["path"], calls)
-        for interrupt in raised if isinstance(raised, list | tuple) else [raised]:
-            id, value = getattr(interrupt, "id", ""), _as_json(getattr(interrupt, "value", interrupt))
-            for index, (form, call, question) in enumerate(_subjects(value, sent or calls)):
-                key = hashlib.sha256(json.dumps([task, id, round, index, value]).encode()).hexdigest()[:32]
+def _unnamed_requests(reader: Reader, entry: Entry, known: Mapping[str, Ask], ended: Ended) -> Iterator[Request]:
+    decode = reader.values.decode
+    for task, _, encoded in reader.thread.archive.interrupts(entry):
+        writes = last_asking(reader, entry, task)["writes"]
+        passed = sum(len(decode(value)) for _, channel, value in writes if channel == RESUME)
+        for interrupt in as_list(decode(encoded)):
+            id, value = getattr(interrupt, "id", ""), as_json(getattr(interrupt, "value", interrupt))
+            pause, schema = pause_of(reader, entry, task, id), getattr(interrupt, "response_schema", None)
+            unended = [call for call in pause.calls if (pause.caller, call["id"]) not in ended] or pause.calls
+            for index, (form, call, question) in enumerate(_subjects(value, unended)):
+                caller, round = (call["of"], call["round"]) if form == "gate" else (pause.caller, passed)
+                identity = [caller, call["id"], round] if form == "gate" else [task, id, round, index, value]
+                key = hashlib.sha256(json.dumps(identity).encode()).hexdigest()[:32]
+                if form == "plain" and key in known:  # only the process that paused the run knows `ended`
+                    call = next((one for one in pause.calls if one["id"] == known[key].tool_call), {})
                 own = call.get("id", "")
-                ask = Ask(key, entry["id"], task, id, round, form, index, own, message if own else "")
-                yield Request(ask, call.get("name"), _as_json(call.get("args")), question)
+                message = _stored_name(reader, caller) if own else ""
+                ask = Ask(key, entry["id"], task, id, round, form, index, own, message, "", caller, len(unended) == 1)
+                arguments = as_json(call.get("args"))
+                yield Request(ask, call.get("name"), arguments, question, pause, schema, call.get("within"))
 
 
-def _sent_calls(reader: Reader, entry: Entry, path: str, calls: list[Any]) -> list[Any]:
-    """The calls that a Send gave to a task. The path of such a task is like "~__pregel_push, 0000000001, …"."""
-    match path.split(", "):
-        case ["~__pregel_push", index, *_] if index.isdigit() and SENDS in entry["values"]:
-            sends = reader.values.decode(entry["values"][SENDS])[int(index) : int(index) + 1]
-            ids = [call["id"] for send in sends for call in calls_in(send.arg)]
-            return [call for call in calls if call["id"] in ids]
-    return []
+def _stored_name(reader: Reader, message: str) -> str:
+    """The name of a message in the session, or "" if the session lacks it."""
+    line = reader.thread.conversation.lines.get(name_of(message)) if message else None
+    return name_of(message) if line and line.shown and "held" not in line.stored else ""
 
 
-def calls_in(given: Any) -> list[Any]:
-    """The tool calls in the argument of a Send."""
-    items = given if isinstance(given, list) else [given.get("tool_call", given) if isinstance(given, dict) else given]
-    return [one for one in items if isinstance(one, dict) and {"id", "name", "args"} <= one.keys()]
-
-
-def _subjects(value: Any, calls: list[Any]) -> Iterator[tuple[Literal["batch", "call", "plain"], Any, Any]]:
-    """The form, the call and the question of each approval of an interrupt. A subgraph's call has no id here."""
+def _subjects(value: Any, calls: list[Any]) -> Iterator[tuple[Form, Any, Any]]:
+    """The form, the call and the question of each approval of an interrupt."""
     match value:
+        case {"type": kind, "calls": list(asked)} if kind == GATE:
+            yield from (("gate", call, None) for call in asked)
         case {"action_requests": list(actions), "review_configs": list(configs)} if len(actions) == len(configs):
             left = list(calls)
             for action, config in zip(actions, configs, strict=True):
@@ -180,15 +152,15 @@ def _subjects(value: Any, calls: list[Any]) -> Iterator[tuple[Literal["batch", "
                 allowed = config.get("allowed_decisions")
                 yield "batch", own or call, {"description": action.get("description"), "allowed_decisions": allowed}
         case {"type": "tool_approval", "tool_call_id": id, "name": name, "args": args}:
-            own = next((one for one in calls if (one["id"], one["name"]) == (id, name)), None)
-            yield "call", own or {"name": name, "args": args}, {"description": value.get("description")}
+            own = {"id": id} if any((one["id"], one["name"]) == (id, name) for one in calls) else {}
+            yield "call", {**own, "name": name, "args": args}, {"description": value.get("description")}
         case _:
             text = json.dumps(value)
             named = [one for one in calls if len(calls) == 1 or value == one["args"] or json.dumps(one["id"]) in text]
             yield "plain", named[0] if len(named) == 1 else {}, value
 
 
-def _as_json(value: Any) -> Any:
+def as_json(value: Any) -> Any:
     def plain(one: Any) -> Any:
         return one.model_dump(mode="json") if hasattr(one, "model_dump") else str(one)
 

@@ -54,6 +54,7 @@ class Link:
         self.handed: set[str] = set()  # the checkpoints from which runs may be going on
         self.erased: set[str] = set()  # those of them that belong to an erased session
         self.resumed: dict[str, Any] = {}  # the values of resumes, by the keys of their asks
+        self.ended: set[tuple[str, str]] = set()  # see `asks.Ended`; of the run that is under way
         self.inline = False  # see `Draft`
 
     @property

@@ -1,38 +1,20 @@
-"""Reads from a thread's checkpoints what was decided and what was run. It does no IO."""
+"""Decides what to record about the approvals that a run has left behind. It does no IO.
+
+Only the gate's claim shows that a call ran. A checkpoint shows no more than that the program got the decision.
+"""
 
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
 from langchain_core.messages import AIMessage, ToolMessage
 
-from .._approvals import BEGUN, OFFLINE, REFUSED, Approval, State, Verdict, arguments_to_run, verdict_of
+from .._approvals import Approval, State, arguments_to_run, verdict_of
+from .answers import Given, decision_in
 from .approvals import has_ended
 from .archive import Entry
-from .asks import (
-    Ask,
-    changed_before,
-    given_values,
-    has_list,
-    messages_of,
-    pending_requests,
-    stored_asks,
-    with_approvals,
-    written_results,
-)
-from .messages import name_of
+from .asks import Ask, given_values, pending_requests
+from .pauses import has_list, messages_of
 from .reader import Reader
-
-YES = ("approve", "approved", "accept", "accepted", "allow", "confirm", "continue", "ok", "y", "yes")
-NO = ("refuse", "refused", "reject", "rejected", "decline", "declined", "deny", "denied", "cancel", "n", "no")
-ANSWERS = ("respond", "response", "feedback", "ignore")  # a person answers in place of the tool
-
-
-class Given(NamedTuple):
-    """The decision in the value of a resume."""
-
-    verdict: Verdict
-    arguments: Any = None
-    reason: str | None = None
 
 
 class Closing(NamedTuple):
@@ -44,40 +26,36 @@ class Closing(NamedTuple):
     arguments: Any = None
 
 
-def decision_in(value: Any, ask: Ask) -> Given | None:
-    """Returns None for a value that only the program understands."""
-    match value:
-        case {"decisions": list(decisions)} if ask.form == "batch" and ask.index < len(decisions):
-            return decision_in(decisions[ask.index], ask)
-        case {"type": "edit", "edited_action": {"args": dict(arguments), "name": name}}:
-            return Given("change", arguments, f"The tool is {name}.")
-        case {"type": word} | {"action": word} | {"decision": word} | {"approved": word}:
-            given, reason = decision_in(word, ask), value.get("message", value.get("reason"))
-            return given and given._replace(reason=reason if isinstance(reason, str) else None)
-        case bool():
-            return Given("approve" if value else "refuse")
-        case str() if value.lower() in (*YES, *NO, *ANSWERS):
-            return Given("approve" if value.lower() in YES else "refuse")
-    return None
-
-
-def closings(reader: Reader, approvals: Sequence[Approval], values: Mapping[str, Any]) -> Iterator[Closing]:
-    """What to record about the open approvals that the latest run has left behind.
+def closings(
+    reader: Reader, asks: Mapping[Ask, Approval], values: Mapping[str, Any], claimed: Mapping[Ask, State]
+) -> Iterator[Closing]:
+    """``asks`` are those of the latest checkpoint and its ancestors. ``claimed`` has what their claims show.
 
     ``values`` has the values of resumes by the keys of their asks. LangGraph may store those after the run's end.
     """
     archive, head = reader.thread.archive, reader.thread.heads("")[0]
-    pending = {one.ask.key for one in pending_requests(reader, ())}
+    pending = {one.ask.key for one in pending_requests(reader)}
     earlier = sorted((archive.checkpoints[place] for place in archive.ancestry([head])), key=lambda one: one["id"])
-    asks = with_approvals(stored_asks(reader, earlier), approvals)
     for ask, approval in asks.items():
-        if ask.key in pending:
+        if ask.key in pending or approval["status"] == "closed":
             continue
         later = _run_after(reader, ask, earlier)
         said = [values[ask.key]] if ask.key in values else given_values(reader, ask)[ask.round : ask.round + 1]
+        answered = next(filter(None, (_answered(reader, ask, entry) for entry in later)), None)
+        given = None if "decision" in approval else _given(ask, approval, said, answered or {})
+        passed = said or any(reader.values.decode(one["metadata"]).get("source") == "loop" for one in later[:1])
+        state = claimed.get(ask) or ("handed" if passed and ask.form != "gate" else "dropped")
+        if given and given.verdict == "refuse":  # only the middleware is known to heed the program's own refusal
+            state = "handed" if ask.form == "plain" and ask.tool_call else "refused"
+        elif verdict_of(approval) == "refuse" and state not in ("ran", "unknown"):
+            state = "refused"
         goes_on = head["id"] in (ask.checkpoint, *(one["id"] for one in later)) and not has_ended(reader, head)
-        closing = _closing(reader, ask, approval, said, later, goes_on, changed_before(ask, asks))
-        yield closing._replace(decision=None) if "decision" in approval else closing
+        if goes_on and ask.tool_call and answered is None and state != "ran":  # the call may still run
+            yield Closing(approval, given or (Given("approve") if said and "decision" not in approval else None), None)
+            continue
+        last = [asks[one] for one in asks if one == ask or (one.tool_call and one.is_about(ask.caller, ask.tool_call))]
+        arguments = given.arguments if given and given.verdict == "change" else arguments_to_run(last[-1])
+        yield Closing(approval, given, state, arguments if state in ("ran", "handed") else None)
 
 
 def _run_after(reader: Reader, ask: Ask, checkpoints: Sequence[Entry]) -> list[Entry]:
@@ -90,51 +68,22 @@ def _run_after(reader: Reader, ask: Ask, checkpoints: Sequence[Entry]) -> list[E
     return found
 
 
-def _closing(
-    reader: Reader, ask: Ask, approval: Approval, said: list[Any], later: list[Entry], goes_on: bool, changed: Any
-) -> Closing:
-    given = decision_in(said[0], ask) if said else None
-    if given and given.verdict == "change" and given.reason == f"The tool is {approval.get('tool')}.":
-        given = given._replace(reason=None)
-    if given and given.verdict == "refuse":
-        return Closing(approval, given, "refused")
-    unused: State = "refused" if verdict_of(approval) == "refuse" else "dropped"
-    if not ask.tool_call:
-        passed = said or any(reader.values.decode(one["metadata"]).get("source") == "loop" for one in later[:1])
-        if not passed or (unused == "refused" and not given):
-            return Closing(approval, None, unused)
-        return Closing(approval, given, "ran", (given and given.arguments) or arguments_to_run(approval))
-    found = next(filter(None, (_result(reader, ask, entry) for entry in later)), None)
-    if not found:  # the tool may have finished beside another one that ended the step
-        last = later[-1] if later else reader.thread.archive.checkpoints["", ask.checkpoint]
-        result = written_results(reader, last).get(ask.tool_call)
-        found = (None, result) if result else None
-    if not found:
-        if said and goes_on:  # the call waits at a further interrupt
-            return Closing(approval, given or Given("approve"), None)
-        return Closing(approval, given, unused)
-    arguments, result = found
-    if changed is not None and verdict_of(approval) != "change":  # the middleware's edits are not in the state's call
-        arguments = changed
-    if result.text.startswith(REFUSED) or result.text.endswith((OFFLINE, BEGUN)):
-        return Closing(approval, given, unused)
-    if given and given.verdict == "change":
-        return Closing(approval, given, "ran", given.arguments)
-    if arguments is None:  # the checkpoints do not show the call
-        return Closing(approval, given, "ran", arguments_to_run(approval) if "decision" in approval else None)
-    if arguments != approval.get("arguments"):
-        given = Given("change", arguments)
-    elif said == [arguments]:
-        given = Given("approve")
-    return Closing(approval, given, "ran", arguments)
+def _given(ask: Ask, approval: Approval, said: list[Any], answered: Mapping[str, Any]) -> Given | None:
+    """The decision of a program that has resumed the run itself."""
+    given, proposed = decision_in(said[0], ask) if said else None, approval.get("arguments")
+    if given and given.verdict != "approve":
+        return given._replace(reason=None) if given.reason == f"The tool is {approval.get('tool')}." else given
+    if ask.form == "plain" and answered.get("args", proposed) != proposed:
+        return Given("change", answered["args"])
+    return Given("approve") if ask.form == "plain" and said == [proposed] else given
 
 
-def _result(reader: Reader, ask: Ask, entry: Entry) -> tuple[Any, ToolMessage] | None:
-    """The arguments that an ask's call has in a state, and its result."""
-    call = None
-    for message in messages_of(reader, entry):
-        if isinstance(message, AIMessage) and ask.message in ("", name_of(message.id or "")):
-            call = next((one for one in message.tool_calls if one["id"] == ask.tool_call), None)
+def _answered(reader: Reader, ask: Ask, entry: Entry) -> dict[str, Any] | None:
+    """An ask's call, if a state has its result. The arguments are left out unless the checkpoint has them."""
+    call: Any = None
+    for message in messages_of(reader, entry) if ask.tool_call else ():
+        if isinstance(message, AIMessage):
+            call = next((one for one in message.tool_calls if ask.is_about(message.id or "", one["id"] or "")), call)
         elif call and isinstance(message, ToolMessage) and message.tool_call_id == ask.tool_call:
-            return call["args"] if has_list(reader, entry) else None, message
+            return dict(call) if has_list(reader, entry) else {"id": call["id"]}
     return None

@@ -1,0 +1,332 @@
+"""The gate of a graph's tools: a call runs only as staff have decided, and the record has only what was seen."""
+
+import asyncio
+from collections.abc import Iterator
+from contextlib import contextmanager
+from typing import Any
+
+import pytest
+from causeway_sync import AsyncClient, CausewayError
+from causeway_sync.langgraph import GraphHandler, ToolClaims
+from langchain.agents import create_agent
+from langchain.agents.middleware import HumanInTheLoopMiddleware, wrap_tool_call
+from langchain_core.messages import AIMessage, ToolMessage
+from langgraph.graph import END, START, MessagesState, StateGraph
+from langgraph.prebuilt import ToolNode, tools_condition
+from langgraph.types import Command, interrupt
+from pydantic import BaseModel
+
+from conftest import EDGES
+from test_agents import Model, await_cut, check_pairs, keeper, listed, saver, served
+from test_decisions import record, waiting
+from test_langgraph import until
+from test_serving import agent as serving
+from test_threads import CLIENTS, apart, share_space, shown, thread
+
+
+class Cashier(Model):
+    """Makes a call for each word like "refund:5", and repeats the results."""
+
+    def reply(self, messages: list[Any]) -> dict[str, Any]:
+        check_pairs(messages)
+        if messages[-1].type == "tool":
+            return {"content": "done: " + " ".join(one.text for one in messages if one.type == "tool")}
+        words = [word.split(":") for word in messages[-1].text.split()]
+        calls = [{"name": tool, "args": {"euros": int(n)}, "id": f"call-{n}"} for tool, n in words]
+        return {"content": "", "tool_calls": calls}
+
+
+class Dispatcher(Model):
+    """Passes the question on to the tool `delegate`."""
+
+    def reply(self, messages: list[Any]) -> dict[str, Any]:
+        if messages[-1].type == "tool":
+            return {"content": messages[-1].text}
+        return {"content": "", "tool_calls": [{"name": "delegate", "args": {"task": messages[-1].text}, "id": "d"}]}
+
+
+class Bank:
+    def __init__(
+        self, name: str, client: Any = CLIENTS[0], asks: Any = None, keeps: bool = True, **options: Any
+    ) -> None:
+        self.name, self.chat, self.paid, self.asks = name, CLIENTS[0].session(name), [], asks
+        self.saver = (keeper if keeps else saver)(client)
+        self.gate = ToolClaims(self.saver, ["refund"], **options)
+
+    def refund(self, euros: int) -> str:
+        """Pays."""
+        if self.asks and not self.asks():
+            return "declined"
+        self.paid.append(euros)
+        return f"paid {euros}"
+
+    def stock(self, euros: int) -> str:
+        """Needs no approval."""
+        return "in stock"
+
+    def agent(self, *middleware: Any, **options: Any) -> Any:
+        return create_agent(Cashier(prompts=[]), [self.refund, self.stock], middleware=middleware, **options)
+
+    def flat(self, review: Any = lambda _: None, gated: bool = True) -> Any:
+        wrappers = {"wrap_tool_call": self.gate.wrap, "awrap_tool_call": self.gate.awrap} if gated else {}
+        builder = StateGraph(MessagesState).add_node("tools", ToolNode([self.refund, self.stock], **wrappers))
+        builder.add_node("model", lambda state: {"messages": [Cashier(prompts=[]).invoke(state["messages"])]})
+        builder.add_node("review", review).add_edge(START, "model").add_edge("review", "tools")
+        builder.add_conditional_edges("model", tools_condition, {"tools": "review", END: END})
+        return builder.add_edge("tools", "model")
+
+    def graph(self, shape: str, **options: Any) -> Any:
+        gate = wrap_tool_call(self.gate.wrap)
+        if shape == "agent":
+            return self.agent(gate, checkpointer=self.saver)
+        if shape == "delegate":
+            inner = self.agent(gate)
+
+            def delegate(task: str) -> str:
+                """Asks another agent."""
+                return inner.invoke({"messages": [task]})["messages"][-1].text
+
+            return create_agent(Dispatcher(prompts=[]), [delegate], middleware=[gate], checkpointer=self.saver)
+        builder = self.flat(**options)
+        if shape == "subgraph":
+            builder = StateGraph(MessagesState).add_node("money", builder.compile()).add_edge(START, "money")
+        return builder.compile(checkpointer=self.saver)
+
+    @contextmanager
+    def asked(self, graph: Any, question: str) -> Iterator[None]:
+        with served(self.name, GraphHandler(graph)):
+            self.chat.append({"id": "q", "role": "user", "content": question})
+            yield
+
+    def decide(self, verdicts: dict[int, Any]) -> None:
+        """Decides by the proposed amount. Any verdict but a word is the changed amount."""
+        for one in waiting(self.name, len(verdicts)):
+            verdict = verdicts[one["arguments"]["euros"]]
+            self.chat.decide(
+                one["call"], *([verdict] if verdict in ("approve", "refuse") else ["change", {"euros": verdict}])
+            )
+
+    def outcomes(self) -> dict[int, Any]:
+        return {asked["euros"]: (state, ran and ran["euros"]) for asked, _, state, ran in record(self.name)}
+
+    def answer(self) -> str:
+        until(lambda: any(one["id"] == "answer-to-q" for one in self.chat.messages()))
+        return self.chat.message("answer-to-q")["content"]
+
+    def failure(self) -> str:
+        until(lambda: "failed" in listed(self.name))
+        return next(one["failure"]["reason"] for one in self.chat.approvals(open=True) if "failure" in one)
+
+
+THREE, VERDICTS = "refund:5 refund:900 refund:70 stock:1", {5: "approve", 900: "refuse", 70: 7}
+OUTCOMES = {5: ("ran", 5), 900: ("refused", None), 70: ("ran", 7)}
+
+
+def review_each(state: Any) -> None:
+    for call in state["messages"][-1].tool_calls:
+        interrupt(call["args"])
+
+
+@pytest.mark.parametrize("shape", ["flat", "agent", "subgraph", "delegate"])
+def test_each_call_follows_its_own_verdict(name: str, shape: str) -> None:
+    bank = Bank(name, approve=["refund"])
+    with bank.asked(bank.graph(shape), THREE):
+        bank.decide(VERDICTS)
+        assert (bank.outcomes(), sorted(bank.paid)) == (OUTCOMES, [5, 7])
+        assert "refused" in bank.answer()
+
+
+async def test_the_gate_asks_for_all_calls_of_an_async_node(name: str) -> None:
+    async with AsyncClient(EDGES[0]) as client:
+        bank = Bank(name, client, approve=["refund"])
+        bank.chat.open(labels={"test": name})
+        async with serving(0, name, GraphHandler(bank.graph("flat"))):
+            bank.chat.append({"role": "user", "content": THREE})
+            await asyncio.to_thread(bank.decide, VERDICTS)
+            assert (await asyncio.to_thread(bank.outcomes), sorted(bank.paid)) == (OUTCOMES, [5, 7])
+
+
+def test_the_value_of_a_resume_decides_nothing(name: str) -> None:
+    bank = Bank(name, approve=["refund"])
+    graph = bank.graph("flat")
+    graph.invoke({"messages": ["refund:5"]}, thread(name))
+    assert "__interrupt__" in graph.invoke(Command(resume="approve"), thread(name))
+    bank.decide({5: 4})
+    graph.invoke(None, thread(name))
+    assert (bank.outcomes(), bank.paid) == ({5: ("ran", 4)}, [4])
+
+
+def test_a_change_that_the_tool_rejects_has_not_run(name: str) -> None:
+    bank = Bank(name, approve=["refund"])
+    with bank.asked(bank.graph("flat"), "refund:200"):
+        bank.decide({200: "20,50"})
+        assert (bank.outcomes(), bank.paid) == ({200: ("dropped", None)}, [])
+
+
+@pytest.mark.parametrize(("error", "outcome"), [(TimeoutError, ("ran", 5)), (KeyboardInterrupt, ("unknown", None))])
+def test_a_tool_that_fails_has_run_and_one_that_is_killed_is_unknown(name: str, error: Any, outcome: Any) -> None:
+    def fail() -> None:
+        raise error
+
+    bank = Bank(name, asks=fail, approve=["refund"])
+    graph = bank.graph("flat")
+    graph.invoke({"messages": ["refund:5"]}, thread(name))
+    bank.decide({5: "approve"})
+    with pytest.raises(error):
+        graph.invoke(None, thread(name))
+    graph.invoke(None, thread(name))
+    assert bank.outcomes() == {5: outcome}
+
+
+@pytest.mark.parametrize(("keeps", "approves_one"), [(True, False), (True, True), (False, False)])
+def test_the_run_goes_on_after_a_deadline(name: str, keeps: bool, approves_one: bool) -> None:
+    bank = Bank(name, keeps=keeps, approve=["refund"], within=1.5)
+    with bank.asked(bank.graph("flat"), "refund:5 refund:6"):
+        waiting(name, 2)
+        if approves_one:
+            bank.chat.decide("call-5", "approve")
+        assert "its approval has ended" in bank.answer()
+        assert (bank.outcomes(), bank.paid) == ({5: ("expired", None), 6: ("expired", None)}, [])
+
+
+@wrap_tool_call
+def cap(request: Any, run: Any) -> Any:
+    call = request.tool_call
+    return run(request.override(tool_call={**call, "args": {"euros": min(call["args"]["euros"], 50)}}))
+
+
+def test_staff_see_what_a_middleware_lets_through(name: str) -> None:
+    bank = Bank(name, approve=["refund"])
+    with bank.asked(bank.agent(cap, wrap_tool_call(bank.gate.wrap), checkpointer=bank.saver), "refund:900"):
+        bank.decide({50: 500})
+        bank.decide({50: "approve"})
+        assert (bank.answer(), bank.paid) == ("done: paid 50", [50])
+
+
+def test_a_middleware_behind_the_gate_cannot_change_the_call(name: str) -> None:
+    bank = Bank(name, approve=["refund"])
+    with bank.asked(
+        bank.agent(wrap_tool_call(bank.gate.wrap, name="gate"), cap, checkpointer=bank.saver), "refund:900"
+    ):
+        bank.decide({900: "approve"})
+        assert ("last middleware" in bank.failure(), bank.paid) == (True, [])
+
+
+def test_a_call_that_a_later_middleware_stops_has_not_run(name: str) -> None:
+    bank = Bank(name, approve=["refund"])
+    guard = wrap_tool_call(lambda request, _: ToolMessage("no", tool_call_id=request.tool_call["id"]), name="guard")
+    with bank.asked(bank.agent(wrap_tool_call(bank.gate.wrap), guard, checkpointer=bank.saver), "refund:5"):
+        bank.decide({5: "approve"})
+        assert bank.outcomes() == {5: ("dropped", None)}
+
+
+def test_a_refusal_needs_no_core(name: str) -> None:
+    bank = Bank(name, approve=["refund"])
+    share_space()
+    with bank.asked(bank.graph("flat"), "refund:5"):
+        waiting(name, site=1)
+        with apart(name):
+            await_cut()
+            bank.decide({5: "refuse"})
+            assert "refused" in bank.answer()
+
+
+def test_interrupts_in_parallel_tools_fail_until_the_gate_asks(name: str) -> None:
+    bank = Bank(name, asks=lambda: interrupt("Refund?") == "approve")
+    with bank.asked(bank.graph("flat"), "refund:5 refund:900"):
+        bank.chat.decide(waiting(name)[0]["call"], "approve")
+        assert ("option approve" in bank.failure(), bank.paid) == (True, [])
+    mended = Bank(name, approve=["refund"])
+    with served(name, GraphHandler(mended.graph("flat"))):
+        mended.decide({5: "approve", 900: "refuse"})
+        assert ("paid 5" in mended.answer(), mended.paid) == (True, [5])
+        assert sorted(row[2] for row in record(name)) == ["dropped", "ran", "refused"]
+
+
+def test_a_program_is_told_of_interrupts_in_parallel_tools(name: str) -> None:
+    async def ask() -> None:
+        graph = Bank(name, asks=lambda: interrupt("Refund?")).graph("flat")
+        await graph.ainvoke({"messages": ["refund:5 refund:900"]}, thread(name))
+
+    with pytest.raises(CausewayError, match="option approve"):
+        asyncio.run(ask())
+
+
+def test_the_only_call_of_a_node_that_asks_gets_its_answer(name: str) -> None:
+    bank = Bank(name, asks=lambda: interrupt("Refund?") == "approve")
+    with bank.asked(bank.graph("flat"), "stock:1 refund:5"):
+        bank.decide({5: 4})
+        assert (bank.outcomes(), bank.paid) == ({5: ("ran", 4)}, [4])
+
+
+@pytest.mark.parametrize("gated", [False, True])
+@pytest.mark.parametrize(("verdict", "paid"), [("refuse", []), (5, [5])])
+def test_a_review_in_a_subgraph(name: str, gated: bool, verdict: Any, paid: list[int]) -> None:
+    bank = Bank(name)
+    with bank.asked(bank.graph("subgraph", review=review_each, gated=gated), "refund:90"):
+        bank.decide({90: verdict})
+        outcome = ("ran" if gated else "handed", 5) if paid else ("refused", None)
+        assert (bank.outcomes(), bank.paid) == ({90: outcome}, paid)
+        assert ("paid 5" if paid else "refused") in bank.answer()
+
+
+@pytest.mark.parametrize(("verdict", "paid", "state"), [("approve", [5, 6], "handed"), ("refuse", [], "refused")])
+def test_a_review_of_all_calls(name: str, verdict: Any, paid: list[int], state: str) -> None:
+    bank = Bank(name)
+    with bank.asked(bank.graph("subgraph", review=lambda _: interrupt("All?") and None), "refund:5 refund:6"):
+        bank.chat.decide(waiting(name)[0]["call"], verdict)
+        assert (record(name)[0][2], sorted(bank.paid)) == (state, paid)
+
+
+def test_an_approved_call_behind_a_refused_one_is_listed(name: str) -> None:
+    bank = Bank(name)
+    with bank.asked(bank.graph("flat", review=review_each, gated=False), "refund:5 refund:900"):
+        bank.decide({5: "approve"})
+        bank.decide({900: "refuse"})
+        assert "option approve" in bank.failure()
+        bank.chat.close_approval("call-5", "dropped")
+        assert ("refused" in bank.answer(), bank.paid) == (True, [])
+
+
+@pytest.mark.parametrize(("schema", "verdict", "answer"), [(None, "refuse", "False"), (bool, "approve", "True")])
+def test_a_plain_question_of_a_subgraph(name: str, schema: Any, verdict: Any, answer: str) -> None:
+    inner = StateGraph(MessagesState).add_edge(START, "ask")
+    inner.add_node("ask", lambda _: {"messages": [AIMessage(str(interrupt("Send?", response_schema=schema)))]})
+    bank, outer = Bank(name), StateGraph(MessagesState).add_node("inner", inner.compile()).add_edge(START, "inner")
+    with bank.asked(outer.compile(checkpointer=bank.saver), "report"):
+        bank.chat.decide(waiting(name)[0]["call"], verdict)
+        assert bank.answer() == answer
+
+
+class Review(BaseModel):
+    approved: bool
+
+
+def test_an_answer_of_another_shape_uses_nothing_up(name: str) -> None:
+    bank = Bank(name, asks=lambda: interrupt("Refund?", response_schema=Review).approved)
+    with bank.asked(bank.graph("agent"), "refund:5"):
+        bank.decide({5: "approve"})
+        assert "option resume" in bank.failure()
+    with served(name, GraphHandler(bank.graph("agent"), resume=lambda _: {"approved": True})):
+        assert (bank.outcomes(), bank.paid) == ({5: ("ran", 5)}, [5])
+
+
+@pytest.mark.parametrize("mode", ["batched", "per_call"])
+def test_a_forbidden_change_uses_nothing_up(name: str, mode: Any) -> None:
+    bank = Bank(name)
+    fixed = HumanInTheLoopMiddleware({"refund": {"allowed_decisions": ["approve", "reject"]}}, interrupt_mode=mode)
+    with bank.asked(bank.agent(fixed, checkpointer=bank.saver), "refund:200"):
+        bank.decide({200: 20})
+        assert "allow" in bank.failure()
+    assert (bank.paid, shown(name)[-1]) == ([], "")
+
+
+def test_a_claim_with_the_question_covers_only_that_question(name: str) -> None:
+    chat = CLIENTS[0].session(name)
+    chat.open()
+
+    def order(question: str) -> Any:
+        return chat.claim("-", by="till", tool="order", arguments={"question": question, "item": "coffee"})
+
+    chat.complete(order("monday"), "ordered")
+    assert (order("monday")["status"], order("tuesday")["status"]) == ("done", "claimed")
