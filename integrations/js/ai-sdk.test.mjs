@@ -194,16 +194,17 @@ test("a route that loads the chat and saves only at the end goes on under an era
 });
 
 const STATES = {
-  asked: { state: "approval-requested", approval: { id: "p" } },
-  refused: { state: "approval-responded", approval: { id: "p", approved: false } },
-  denied: { state: "output-denied", approval: { id: "p", approved: false } },
-  paid: { state: "output-available", output: "paid", approval: { id: "p", approved: true } },
+  asked: { state: "approval-requested", approval: {} },
+  refused: { state: "approval-responded", approval: { approved: false } },
+  denied: { state: "output-denied", approval: { approved: false } },
+  paid: { state: "output-available", output: "paid", approval: { approved: true } },
 };
 
 /** A question, and an answer with a part for each word: a tool call in that state, or else text. @returns {any[]} */
 const refunds = (words) => [{ id: "q", role: "user", parts: [{ type: "text", text: "Refund it" }] }, { id: "a", role: "assistant",
   parts: words.split(" ").map((text, i) => (
-    STATES[text] ? { type: "tool-refund", toolCallId: `c${i}`, input: {}, ...STATES[text] } : { type: "text", text })) }];
+    STATES[text] ? { type: "tool-refund", toolCallId: `c${i}`, input: {}, ...STATES[text], approval: { ...STATES[text].approval, id: `p${i}` } }
+      : { type: "text", text })) }];
 
 test("an older copy of a message does not take a tool's result away", async () => {
   for (const [stored, saved, want] of [

@@ -6,6 +6,7 @@ import pytest
 from agents import (
     Agent,
     FunctionTool,
+    RunContextWrapper,
     Runner,
     RunState,
     ToolGuardrailFunctionOutput,
@@ -217,3 +218,22 @@ async def test_a_program_that_decides_by_itself(name, verdict, tells):
         bank.decide(5, "approve")
     assert await bank.resume() is None
     assert (bank.paid, bank.states()) == (([5], ["handed"]) if verdict == "approve" else ([], ["refused"]))
+
+
+class Teller:
+    async def __call__(self, context: RunContextWrapper[list[int]], euros: int) -> str:
+        return context.context.append(euros) or "Paid."
+
+    def pay(self, context: RunContextWrapper[list[int]], euros: int) -> str:
+        return context.context.append(euros) or "Paid."
+
+
+@pytest.mark.parametrize("function", [Teller(), Teller().pay])
+async def test_any_callable_is_validated(name, function):
+    tool, bank = function_tool(function, name_override="refund", needs_approval=True), Bank(name)
+    agent = Agent(name="till", model=ScriptedModel([refunds(5, 90), DONE]), tools=[tool])
+    await bank.session.pause(await Runner.run(agent, "It leaks.", session=bank.session, context=bank.paid))
+    bank.chat.decide("c5", "approve")
+    bank.chat.decide("c90", "change", {"euros": "twenty"})
+    await bank.session.resume(agent, context=bank.paid)
+    assert (bank.paid, bank.states()) == ([5], ["ran", "dropped"])
