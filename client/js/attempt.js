@@ -176,13 +176,13 @@ export class Attempt {
     if (this.held) await gate.giveBack(this.session, this.held);
   }
 
-  /** Ends a halted attempt. In a handler of `serve` it throws, so that the handler gets a turn when an arbiter is back. */
+  /** Ends a halted attempt. In a handler of `serve` it throws, so that the handler gets another turn when the wait is over. */
   wait() {
-    if (this.halt.kind !== "no_arbiter" || !running.getStore()?.signal) return undefined;
+    if (!this.halt.error || !running.getStore()?.signal) return undefined;
     throw Object.assign(this.halt.error, { [CLAIMABLE]: async () => {
-      const ruling = await this.#claimRun();
+      const ruling = await this.#claimRun(this.halt.kind === "no_arbiter" ? undefined : true);
       if (ruling.kind === "run") await gate.giveBack(this.session, ruling);
-      return ruling.kind !== "no_arbiter";
+      return ["run", "done"].includes(ruling.kind);
     } });
   }
 

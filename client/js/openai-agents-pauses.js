@@ -282,8 +282,8 @@ async function runGated(session, attempt, state, run) {
 async function noteFailure(attempt, error) {
   const cause = error.error ?? error, tripped = cause instanceof sdk.ToolInputGuardrailTripwireTriggered && cause.result.guardrail.name;
   for (const passage of attempt.passages.filter(({ stage, refusal }) => stage === "outside" && !refusal)) {
+    await attempt.fail(passage, RUN_FAILED); // by which serve knows a dropped call's run as unfinished
     if (passage.tools.some(({ inputGuardrails }) => inputGuardrails.some(({ name }) => name === tripped))) await close(attempt.session, passage.approval, "dropped");
-    else await attempt.fail(passage, RUN_FAILED);
   }
 }
 

@@ -5,6 +5,8 @@ import { Agent, RunState, ToolGuardrailFunctionOutputFactory, run, setTracingDis
 import { ScriptedModel, assistantMessage, functionCall } from "@openai/agents-core/testing";
 import { z } from "zod";
 import { CausewaySession } from "@causeway-sync/client/openai-agents";
+import { claimableIn } from "../../client/js/approvals.js";
+import { running } from "../../client/js/serve-turn.js";
 import { OWN_VERDICTS, VERDICTS, duringCut, listed, recordOf } from "./approvals.mjs";
 import { clientOf, edges, until } from "./cluster.mjs";
 
@@ -76,7 +78,10 @@ test("a call whose program has died does not run again", async () => {
   go();
   await until(() => ordered.length);
   assert.equal(await go(), null);
+  const waiting = await running.run({ signal: new AbortController().signal }, go).catch(claimableIn); // as in a handler of serve
+  assert.equal(await waiting(), false);
   await go({ patience: 0 });
+  assert.equal(await waiting(), true);
   assert.match(await told(), /outcome is not known/);
   assert.deepEqual([ordered, await recordOf(session)], [[4750], ["order 4750 approve unknown"]]);
 });

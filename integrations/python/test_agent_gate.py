@@ -104,7 +104,7 @@ async def test_a_tripwire_drops_its_call_and_the_run_goes_on(name):
     bank.decide(5, "approve")
     with pytest.raises(ToolInputGuardrailTripwireTriggered):
         await bank.resume()
-    assert (await bank.resume(), bank.paid, bank.states()) == ("done", [], ["dropped"])
+    assert (await bank.resume(), bank.paid, bank.states(), listed(name)) == ("done", [], ["dropped"], [])
 
 
 @pytest.mark.parametrize("fails", [True, False])

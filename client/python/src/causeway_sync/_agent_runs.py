@@ -118,8 +118,9 @@ class Runs:
             gate = Gate(self.both, calls, passages, patience)
             if result := await self._attempt(agent, paused, gate, within, options):
                 return result
-            if gate.halt and gate.halt.kind == "no_arbiter" and gate.halt.problem and is_serving():
-                raise ClaimAwaited(gate.halt.problem, partial(_is_claimable, calls, paused, patience))
+            # `serve` gives the handler no second turn for the same decisions, unless it knows of the wait.
+            if gate.halt and gate.halt.problem and is_serving():
+                raise ClaimAwaited(gate.halt.problem, partial(_is_claimable, paused, gate))
         return None
 
     def _decided(self, calls: SessionCalls) -> Steps[list[Paused]]:
@@ -157,9 +158,7 @@ class Runs:
                 state = await RunState.from_json(agent, paused.state, context_override=options.get("context"))
                 if not await run(_prepare(state, gate)):
                     return None
-            if not (held := await run(_hold(paused, gate))):
-                await run(gate.release(tools_ended=False))
-                return None
+            held = await run(_hold(paused, gate))
             # If no attempt came before this one, outputs are from a program that has resumed the run itself.
             is_foreign = paused.answered and "over" not in held.tool["claim"]
             result = None if is_foreign else await self._run(agent, state, gate, options)
@@ -222,10 +221,9 @@ class Runs:
             for passage in gate.passages.values():
                 if passage.stage != "outside" or passage.refusal:
                     continue
+                yield from _fail(gate, passage, RUN_FAILED)  # by which `serve` knows a dropped call's run as unfinished
                 if any(tripped in (tool.tool_input_guardrails or ()) for tool in passage.tools):
                     yield from _gate.close(gate.calls, passage.approval, "dropped")
-                else:
-                    yield from _fail(gate, passage, RUN_FAILED)
         if held:
             yield from _gate.give_back(gate.calls, held)
 
@@ -264,25 +262,31 @@ def _prepare(state: RunState[Any, Any], gate: Gate) -> Steps[bool]:
     return ready
 
 
-def _hold(paused: Paused, gate: Gate) -> Steps[Ruling | None]:
-    """The claim of the run, or None. While a call has to wait for an arbiter, it writes nothing."""
+def _hold(paused: Paused, gate: Gate) -> Steps[Ruling]:
+    """Claims the run, or halts. While a call has to wait for an arbiter, it writes nothing."""
     strict = [one for one in gate.passages.values() if one.strict and not one.refusal and paused.state]
-    held = yield from _gate.claim_run(
-        gate.calls, paused.name, fallback=None if strict else True, patience=gate.patience
-    )
+    held = yield from _claim_run(paused, gate, strict=bool(strict))
     if held.kind == "no_arbiter":  # a site still decides the calls that it has stored during the cut
         for passage in strict:
             yield from gate.ask(passage)
-        if not gate.halt:
-            held = yield from _gate.claim_run(gate.calls, paused.name, fallback=True, patience=gate.patience)
-    return held if held.kind == "run" else None
+        gate.check()
+        held = yield from _claim_run(paused, gate, strict=False)
+    if held.kind != "run":
+        gate.halt = held
+    gate.check()
+    return held
 
 
-def _is_claimable(calls: SessionCalls, paused: Paused, patience: float) -> Steps[bool]:
-    held = yield from _gate.claim_run(calls, paused.name, fallback=None, patience=patience)
+def _is_claimable(paused: Paused, gate: Gate) -> Steps[bool]:
+    """Whether the arbiter is back, or the other program has ended or lapsed."""
+    held = yield from _claim_run(paused, gate, strict=bool(gate.halt and gate.halt.kind == "no_arbiter"))
     if held.kind == "run":
-        yield from _gate.give_back(calls, held)
-    return held.kind != "no_arbiter"
+        yield from _gate.give_back(gate.calls, held)
+    return held.kind in ("run", "done")
+
+
+def _claim_run(paused: Paused, gate: Gate, strict: bool) -> Steps[Ruling]:
+    return _gate.claim_run(gate.calls, paused.name, fallback=None if strict else True, patience=gate.patience)
 
 
 def _fail(gate: Gate, passage: Passage, reason: str) -> Steps[Approval]:
