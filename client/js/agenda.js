@@ -36,6 +36,16 @@ export function questionBefore(message, messages) {
   return earlier.findLast(({ role }) => role === "user") ?? earlier.at(-1);
 }
 
+/**
+ * The approvals of the last pause, if one has ended in a way that leaves its run unfinished.
+ * A handler that drops an approval itself does not get that approval again.
+ */
+export function endedUnseen(approvals) {
+  const isUnseen = ({ outcome: { state }, failure, granted }) => ["expired", "unknown"].includes(state) || state === "dropped" && (failure || granted);
+  const last = approvals.filter(({ message }) => message === approvals.at(-1).message);
+  return approvals.every(({ outcome }) => outcome) && last.some(isUnseen) ? last : [];
+}
+
 /** A question from before `oldest` is overdue. */
 export function agendaOf(document, messages, oldest, hasOpenApproval = false) {
   const agenda = {

@@ -1,6 +1,5 @@
 // What the adapters share to keep the record of approvals. It is no part of what the package offers.
 
-import { isDeepStrictEqual } from "node:util";
 import { GONE, codeOf } from "./adapter.js";
 
 /** @typedef {import("./causeway.js").Approval} Approval */
@@ -14,7 +13,6 @@ export const OFFLINE = "This call was not run, because the site is offline. Try 
 export const REFUSED = "A reviewer refused this call, so it was not run.";
 export const ENDED = "This call was not run, because its approval has ended.";
 export const WAITS = "This call was not run, because it waits for a reviewer.";
-export const UNSUPPORTED = "This call was not run, because the reviewer's decision cannot be applied to it.";
 
 /**
  * What the model reads in place of the result of a refused call.
@@ -65,25 +63,6 @@ export async function record(session, approval, { given, state, arguments: ran }
   }
   if (state) await session.closeApproval(call, state, { message, arguments: ran });
 }
-
-/**
- * Like record, for a framework whose outcome shows what was decided.
- * @param {Session} session
- * @param {Approval} approval
- * @param {{ state: State, arguments?: any, reason?: string }} end
- */
-export function conclude(session, approval, { state, arguments: ran, reason }) {
-  if (state !== "ran") return record(session, approval, { state, ...(state === "refused" && { given: { verdict: "refuse", reason } }) });
-  const changed = ran !== undefined && !isDeepStrictEqual(JSON.parse(JSON.stringify(ran)), approval.arguments);
-  return record(session, approval, { state, arguments: ran, given: changed ? { verdict: "change", arguments: ran, reason } : { verdict: "approve", reason } });
-}
-
-/**
- * The outcome of an approval whose decision was carried out.
- * @param {Approval} approval
- * @returns {Parameters<typeof conclude>[2]}
- */
-export const asDecided = (approval) => (isRefused(approval) ? { state: "refused" } : { state: "ran", arguments: allowedArguments(approval) });
 
 /** The key of a function on an error that says whether the claim, for which an approved call waits, can be decided. */
 export const CLAIMABLE = Symbol("claimable");

@@ -3,16 +3,9 @@
 import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 
-const TOOL = "langgraph.call"; // in the ledger, for every framework; a node reads the calling message from the arguments of such a claim
 const ROUNDS = 3; // after which no_arbiter stands; so many failures also tell a node that it is cut off
 
 export const isUndecided = (error) => error.cause?.code === "no_arbiter";
-
-/**
- * The body of a claim, under a name that no other executor has.
- * @param {string} call @param {any} of the id of the calling message @param {boolean | undefined} fallback
- */
-export const claimOf = (call, of, fallback) => ({ tool: TOOL, arguments: { call, of }, by: `agent-${randomUUID().slice(-12)}`, fallback });
 
 /**
  * Sends a claim. It gives up after a few rounds of no_arbiter, and is as patient as any call with nodes that are away.

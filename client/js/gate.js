@@ -44,6 +44,17 @@ export function claim(session, { call, of, fallback, approval, decides }) {
 }
 
 /**
+ * What has become of a call whose approval was granted. The call has a claim, so this one is not granted.
+ * @param {Session} session @param {{ call: string, of: any, approval: Approval }} claimed
+ */
+export async function readState(session, { call, of, approval }) {
+  const named = { call: approval.call, message: approval.message };
+  const { kind, tool } = await ask(session, { tool: TOOL, arguments: { call, of }, fallback: true, approval: named }, false);
+  if (tool && failedWith(tool, GIVEN_BACK)) return "dropped";
+  return kind === "done" ? "ran" : "unknown";
+}
+
+/**
  * Claims the right to go on with a paused run. A claim that is older than `patience` ms is taken over.
  * @param {Session} session @param {any} run its name @param {{ fallback?: boolean, patience: number }} options
  */
@@ -63,12 +74,12 @@ export function isRunning({ kind, tool }, patience) {
 }
 
 /** @param {Session} session @param {Record<string, any>} claimed @returns {Promise<Ruling>} */
-async function ask(session, claimed) {
+async function ask(session, claimed, takesBack = true) {
   const body = { ...claimed, by: `agent-gate-${randomUUID().slice(-12)}` };
   let tool;
   try {
     tool = await sendClaim(session, body);
-    if (failedWith(tool, GIVEN_BACK)) tool = await sendClaim(session, { ...body, over: tool.claim.id });
+    if (takesBack && failedWith(tool, GIVEN_BACK)) tool = await sendClaim(session, { ...body, over: tool.claim.id });
   } catch (error) {
     const code = isUndecided(error) ? "no_arbiter" : codeOf(error);
     if (!Object.hasOwn(KINDS, code)) throw error;

@@ -96,6 +96,10 @@ export declare function graphHandler(graph: any, options?: HandlerOptions): (tur
 export interface ClaimOptions {
   /** The tools to claim. Default: all. */
   tools?: string[];
+  /** The tools whose calls pause the run until staff have decided. */
+  approve?: string[];
+  /** ms after which such a call expires, and does not run. */
+  within?: number;
   /**
    * Whether a call may run while the core is away. With true, two sites may both run it. By default a site runs the calls
    * that it has stored since the cut, and all calls of a space that no other edge writes.
@@ -103,9 +107,12 @@ export interface ClaimOptions {
   offline?: boolean;
 }
 
-/** Middleware that claims a tool call before it runs. A call that was begun before, at any site, does not run again. */
+/**
+ * The gate of a graph's tools. A call that was begun before, at any site, does not run again. A call that has an approval runs
+ * with the decided arguments, or not at all. Make the gate the last middleware of an agent, or give a ToolNode `wrapTools(tools)`.
+ */
 export declare function toolClaims(saver: CausewaySaver, options?: ClaimOptions):
-  { name: string; wrapToolCall(request: any, run: (request: any) => any): Promise<any> };
+  { name: string; wrapToolCall(request: any, run: (request: any) => any): Promise<any>; wrapTools<T>(tools: T[]): T[] };
 
 export interface StoreOptions {
   /** Has the store search by meaning. */

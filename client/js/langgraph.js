@@ -7,6 +7,7 @@ import { textOfId } from "./names.js";
 import { takenOverError } from "./takeover.js";
 import { NO_TASK, awaited, decisionIn, fitting, wasRead } from "./threads/approvals.js";
 import { Foreign, place } from "./threads/archive.js";
+import { endedKey } from "./threads/asks.js";
 import { insertFiles, withoutFiles } from "./threads/attachments.js";
 import { deltaHistory } from "./threads/deltas.js";
 import { Link } from "./threads/link.js";
@@ -75,9 +76,10 @@ export class CausewaySaver extends BaseCheckpointSaver {
       waitForCalls: (id) => this.#links.get(textOfId(id))?.waitForCalls(),
       hasStored: (id, message) => this.#with(id, async (link) => link.thread.conversation.lines.has(nameOf(message))),
       nextStep: (id, policy) => this.#with(id, (link) => this.#recorder(link).nextStep(policy)),
-      decided: (id, call, message) => this.#with(id, async (link) =>
-        (await this.#recorder(link).openApprovals()).find((one) => one.decision && one.call === call && one.message === nameOf(message))),
-      hasApproval: (id) => this.#with(id, async (link) => (await this.#awaited(link)).some(({ kept }) => kept || keepApprovals)),
+      fail: (id, step) => this.#with(id, (link) => this.#recorder(link).fail(step)),
+      askedAbout: (id, caller, call) => this.#with(id, async (link) =>
+        ({ isKept: (await this.#awaited(link)).some(({ kept }) => kept || keepApprovals), asks: await this.#recorder(link).askedAbout(caller, call) })),
+      noteEnded: (id, caller, call) => this.#with(id, async (link) => link.ended.add(endedKey(caller, call))),
     };
   }
 
@@ -98,7 +100,7 @@ export class CausewaySaver extends BaseCheckpointSaver {
       else if (!ns) link.thread.visited.set(id, this.#reader(link).visit()); // what continues this checkpoint is a fork by time travel
       if (!ns && this.#rules.messages) await link.reading(() => guardEdits(this.#reader(link), found, config, link.thread.visited.has(found.checkpoint.id)));
       const start = !ns && isRun(config) && link.thread.archive.checkpoints.get(place("", found.checkpoint.id));
-      const agrees = !ns && !link.thread.visited.has(found.checkpoint.id) ? await this.#recorder(link).prepare(found) : () => true;
+      const agrees = !link.thread.visited.has(found.checkpoint.id) ? await this.#recorder(link).prepare(found) : () => true;
       if (start) {
         const fits = await link.reading(() => fitting(this.#reader(link), start));
         link.fits.set(start, (interrupt, value) => fits(interrupt, value) && (DECIDED in config.configurable || agrees(interrupt, value)));
@@ -183,7 +185,10 @@ export class CausewaySaver extends BaseCheckpointSaver {
         for (const question of config.configurable[ASK_AGAIN] ?? []) await link.defer(question).catch(unlisted(link));
       }
       const cancels = metadata.source === "input" && !(DECIDED in config.configurable);
-      if (!ns && (cancels || atRest(values))) await this.#recorder(link).close().catch(unlisted(link));
+      if (!ns && (cancels || atRest(values))) {
+        link.ended.clear();
+        await this.#recorder(link).close().catch(unlisted(link));
+      }
       if (link.thread.labelled && !ns) await this.#relabel(link).catch(unlisted(link));
     });
     return { configurable: { thread_id, checkpoint_ns: ns, checkpoint_id: id } };

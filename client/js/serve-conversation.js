@@ -2,7 +2,7 @@
 // package offers. See docs/develop/serving.md.
 
 import { GONE, codeOf } from "./adapter.js";
-import { WINDOW, agendaOf, followed, marks, pendingRetry, questionBefore } from "./agenda.js";
+import { WINDOW, agendaOf, endedUnseen, followed, marks, pendingRetry, questionBefore } from "./agenda.js";
 import { approvalsOf, claimableIn } from "./approvals.js";
 import { incomplete, takenOver } from "./causeway.js";
 import { readHistory } from "./history.js";
@@ -44,6 +44,8 @@ export class Conversation {
   #progress = progressOf({});
   #began = performance.now();
   #settled = []; // questions and retries that are done, although no answer is here
+  #open = "[]"; // the open approvals when those questions were settled
+  #ended = []; // see endedUnseen
   #resumed = ""; // the resumeKey of the decisions that the handler has had and has left open
   #endRest = () => {};
 
@@ -121,10 +123,11 @@ export class Conversation {
     this.#agent.listed.delete(this.#session.id);
     const { grace, patience } = this.#settings, document = await this.#get();
     if (!this.#served(document)) return undefined;
-    const approvals = await this.#readOpenApprovals(document);
+    const approvals = hasApprovalLabel(document) ? await this.#readApprovals(true) : [];
     const { answer, overdue } = await this.#review(document, approvals), known = marks(document);
-    const decided = approvals.length > 0 && approvals.every(({ decision }) => decision);
-    if (this.#settings.resumes && decided && this.#resumed !== resumeKey(approvals, document)) return this.#resume(approvals, document);
+    if (this.#open !== JSON.stringify(approvals)) [this.#open, this.#ended, this.#settled] = [JSON.stringify(approvals), [], []];
+    const due = approvals.length ? approvals : this.#ended, isDue = due.length > 0 && approvals.every(({ decision }) => decision);
+    if (this.#settings.resumes && isDue && this.#resumed !== resumeKey(due, document)) return this.#resume(due, document);
     const work = [...answer, ...overdue]
       .map((message) => ({ message, question: message.id, retry: pendingRetry(known.get(message.id)), overdue: overdue.includes(message) }));
     this.#settled = this.#settled.filter((one) => work.some(same(one)));
@@ -135,15 +138,16 @@ export class Conversation {
     if (left > 0 && !await this.#agent.isHere((answer.at(-1) ?? overdue.at(-1)).origin)) return left; // the person is at another site
     const tool = await this.#acquire();
     if (!tool) return patience / 3;
+    // The handler may have left the question for a decision.
+    if (tool.status === "done" && this.#settings.resumes && !approvals.length) this.#ended = endedUnseen(await this.#readApprovals(false));
     if (tool.status === "done") await this.#conclude(tool.failed ? "failed" : null); // agents before 0.5.0 do not mark their failures
     else if (next.overdue) await this.#conclude(takenOver(document) ? "takeover" : "expired"); // the claim stays open for a higher maxAge
     else return this.#answer(next.message, document, tool);
     return 0;
   }
 
-  async #readOpenApprovals(document) {
-    if (!hasApprovalLabel(document)) return [];
-    return await this.#agent.retry((signal) => approvalsOf(this.#session, true, { signal, timeout: 0 })) ?? [];
+  async #readApprovals(open) {
+    return await this.#agent.retry((signal) => approvalsOf(this.#session, open, { signal, timeout: 0 })) ?? [];
   }
 
   /** Gives the handler a turn for the decisions. Its claim is never completed: the outcomes end the work. */
@@ -159,7 +163,7 @@ export class Conversation {
     if (!same(next)(this.#progress)) this.#progress = progressOf(next);
     Object.assign(this.#progress, { approvals, claimable: undefined });
     const left = this.#progress.since + this.#settings.grace - performance.now();
-    if (left > 0 && !await this.#agent.isHere(last.decision.node)) return left;
+    if (left > 0 && !await this.#agent.isHere(last.decision?.node ?? question.origin)) return left;
     const tool = await this.#acquire();
     return tool ? this.#answer(question, document, tool) : this.#settings.patience / 3;
   }

@@ -9,7 +9,10 @@ export interface Turn {
   id: string;
   /** Counts from 1 in this process. */
   attempt: number;
-  /** With the option resumes: the decided approvals that the handler is to carry out and close. Empty in other turns. */
+  /**
+   * With the option resumes: the decided approvals that the handler is to carry out and close. Empty in other turns.
+   * If the last ones have ended without an answer, as at a deadline, the handler gets those, with the status "closed".
+   */
   approvals: Approval[];
   /** Aborted when the answer is no longer wanted. Pass it to the model's call. */
   signal: AbortSignal;

@@ -243,6 +243,26 @@ def test_a_run_ends_after_whichever_write_its_agent_dies(name: str, keep_approva
     assert writes > 10
 
 
+def test_a_gated_call_runs_at_most_once_after_whichever_write_its_agent_dies(name: str) -> None:
+    class PlainTill(Till):
+        def sign(self, what: str) -> str:
+            """Pays without a question of its own."""
+            return self.pay(what)
+
+    def build(till: Till, client: Client) -> Any:
+        own = keeper(client)
+        return till.agent(own, wrap_tool_call(ToolClaims(own, approve=["sign"]).wrap))
+
+    for writes in itertools.count(1):
+        id, till = f"{name}-{writes}", PlainTill()
+        has_died = serve_across_death(id, writes, partial(build, till), partial(approve_and_check_end, id))
+        (approval,) = CLIENTS[0].session(id).approvals()
+        assert (approval["outcome"]["state"], till.ran) in [("ran", ["1"]), ("unknown", ["1"]), ("unknown", [])]
+        if not has_died:
+            break
+    assert writes > 10
+
+
 def test_a_graph_with_a_breakpoint_asks_after_whichever_write_its_agent_dies(name: str) -> None:
     def build(client: Client) -> Any:
         builder = StateGraph(MessagesState).add_node("ask", lambda _: interrupt("sure?")).add_node("pay", lambda _: {})

@@ -3,11 +3,12 @@
 // The name of each approval is stored beside the interrupt, in an entry of the kind "writes" that has no writes.
 
 import { isDeepStrictEqual } from "node:util";
-import { INTERRUPT, RESUME, TASKS } from "@langchain/langgraph-checkpoint";
+import { RESUME } from "@langchain/langgraph-checkpoint";
 import { digest } from "../adapter.js";
 import { NO_TASK } from "./approvals.js";
 import { place, placeOf } from "./archive.js";
-import { WORD, fromStored, isMessage, nameOf } from "./messages.js";
+import { WORD, nameOf } from "./messages.js";
+import { lastAsking, pauseOf } from "./pauses.js";
 
 /** @typedef {import("./archive.js").Entry} Entry */
 /** @typedef {import("./reader.js").Reader} Reader */
@@ -19,58 +20,58 @@ import { WORD, fromStored, isMessage, nameOf } from "./messages.js";
  * @property {string} checkpoint
  * @property {string} task
  * @property {string} interrupt
- * @property {number} round how many interrupts the task had passed
+ * @property {number} round how many interrupts the task had passed; at the gate, how many approvals the call had
  * @property {number} at the thread's clock when the task asked
- * @property {"batch" | "call" | "plain"} form the two modes of humanInTheLoopMiddleware, or any other interrupt
+ * @property {"gate" | "batch" | "call" | "plain"} form the gate's, the two modes of humanInTheLoopMiddleware, or any other interrupt
  * @property {number} index in a batch
- * @property {string} toolCall empty if the root graph's state has no such call
+ * @property {string} toolCall empty if the interrupt is not tied to one call
  * @property {string} message empty if the session lacks the calling message
  * @property {string} name the approval's call
+ * @property {string} caller the id of the calling message in the graph's state
+ * @property {boolean} [alone] no other call of the task can take the answer
  */
 
-/** @typedef {{ ask: Ask, tool?: string, arguments?: any, question: any }} Request an ask with what a person is shown */
+/**
+ * @typedef {object} Request an ask with what a person is shown
+ * @property {Ask} ask
+ * @property {string} [tool]
+ * @property {any} [arguments]
+ * @property {any} question
+ * @property {import("./pauses.js").Pause} pause
+ * @property {any} schema of the answer, if the interrupt has one
+ * @property {number} [within]
+ */
+
+/** @typedef {{ ask: Ask, approval: Approval }} Asked */
+
+export const GATE = "causeway.approval"; // the type of the interrupt by which toolClaims asks
+
+/** @param {unknown} value */
+export const asJson = (value) => JSON.parse(JSON.stringify(value ?? null));
+
+/** Names a call among those that have left the gate without an interrupt. @param {string} caller @param {string} call */
+export const endedKey = (caller, call) => JSON.stringify([caller, call]);
+
+/** @param {Ask} ask @param {string} caller @param {string} call */
+export const isAbout = (ask, caller, call) => ask.toolCall === call && (!ask.caller || nameOf(ask.caller) === nameOf(caller));
 
 /** @param {Ask} ask @returns {(approval: Approval) => boolean} */
 export const namedBy = ({ name, message }) => (approval) => approval.call === name && ["", approval.message].includes(message);
 
-/** @param {Reader} reader @param {Entry[]} checkpoints @param {Approval[]} approvals */
+/** The earliest first. @param {Reader} reader @param {Entry[]} checkpoints @param {Approval[]} approvals */
 export function asksWith({ thread }, checkpoints, approvals) {
-  /** @type {Map<string, Ask>} */
-  const asks = new Map(checkpoints.flatMap((entry) => thread.archive.tasks(placeOf(entry))).flatMap((one) => one.asks ?? []).map((ask) => [ask.key, ask]));
+  const stored = checkpoints.flatMap((entry) => thread.archive.tasks(placeOf(entry))).sort((a, b) => a.at - b.at).flatMap((one) => one.asks ?? []);
+  /** @type {Map<string, Ask>} an ask of 0.8.0 has no caller */
+  const asks = new Map(stored.map((ask) => [ask.key, { caller: ask.message, ...ask }]));
   return [...asks.values()].map((ask) => ({ ask, approval: approvals.findLast(namedBy(ask)) }));
 }
 
-/** The checkpoints from which a run may go on. @param {Reader} reader */
-export const paused = (reader) => [...reader.thread.heads("").slice(0, 1), ...reader.waiting()];
-
-/** A checkpoint and those before it, the earliest first. @param {Reader} reader @param {Entry} entry */
-export const upTo = ({ thread: { archive } }, entry) => [...archive.ancestry([entry])].map((at) => archive.checkpoints.get(at)).sort((a, b) => (a.id < b.id ? -1 : 1));
-
-/** Whether a checkpoint has its messages, which that of a DeltaChannel does not. @param {Reader} reader @param {Entry} entry */
-export const hasList = ({ values, rules }, entry) => Array.isArray(values.resolve(entry.values[rules.messages] ?? {}));
-
-/** @param {Reader} reader @param {Entry} entry @returns {Promise<any[]>} */
-export async function messagesOf(reader, entry) {
-  if (hasList(reader, entry)) return (await reader.values.decode(entry.values[reader.rules.messages])).filter(isMessage);
-  return [...reader.thread.conversation.lines.values()].filter(({ shown }) => shown).map((line) => fromStored(line.at()));
-}
-
-/** The name of the model's last message, and its calls that have no result. @param {any[]} messages */
-export function openCalls(messages) {
-  const at = messages.findLastIndex(({ type }) => type === "ai"), answered = new Set(messages.slice(at + 1).map((one) => one.tool_call_id));
-  const { id, tool_calls: calls = [] } = messages[at] ?? {};
-  return { caller: id ? nameOf(id) : "", calls: calls.filter((call) => call.id && !answered.has(call.id)) };
-}
-
-/** The tool calls in the argument of a Send. @param {any} send */
-export const callsIn = ({ args }) => [args?.lg_tool_call ?? args].flat().filter((one) => one?.id && one.name && one.args);
-
 /**
  * What the unfinished tasks of a checkpoint ask. A decision never answers a second question about one call.
- * @param {Reader} reader @param {Entry} entry @param {Approval[]} approvals
+ * @param {Reader} reader @param {Entry} entry @param {Approval[]} approvals @param {Set<string>} ended see endedKey
  */
-export async function requestsOf(reader, entry, approvals = []) {
-  const known = asksWith(reader, [entry], []).map(({ ask }) => ask), requests = await unnamedRequests(reader, entry);
+export async function requestsOf(reader, entry, approvals = [], ended = new Set()) {
+  const known = asksWith(reader, [entry], []).map(({ ask }) => ask), requests = await unnamedRequests(reader, entry, known, ended);
   for (const request of requests) {
     const { ask } = request, name = ask.message ? ask.toolCall : ask.interrupt;
     const taken = approvals.some(namedBy({ ...ask, name })) || requests.some((one) => one.ask.name === name);
@@ -79,46 +80,42 @@ export async function requestsOf(reader, entry, approvals = []) {
   return requests;
 }
 
-/** @param {Reader} reader @param {Entry} entry @returns {Promise<Request[]>} */
-async function unnamedRequests(reader, entry) {
-  const { thread: { archive, conversation }, values } = reader, pending = archive.interruptWrites(entry), requests = [];
-  if (!pending.length) return [];
-  const { caller, calls } = openCalls(await messagesOf(reader, entry)), message = conversation.lines.get(caller)?.shown ? caller : "";
-  for (const { task, value: encoded } of pending) {
-    const last = archive.tasks(placeOf(entry)).findLast((one) => one.task === task && one.writes.some(([, channel]) => channel === INTERRUPT));
-    const passed = last.writes.findLast(([, channel]) => channel === RESUME), round = passed ? (await values.decode(passed[2])).length : 0;
-    const sent = await sentCalls(reader, entry, last.path, calls);
-    for (const { id = "", value = null } of [await values.decode(encoded)].flat()) {
-      const json = JSON.parse(JSON.stringify(value));
-      for (const [index, { form, call, question }] of subjectsOf(json, sent.length ? sent : calls).entries()) {
-        const key = digest(JSON.stringify([task, id, round, index, json])), toolCall = call.id ?? "";
-        const ask = { key, checkpoint: entry.id, task, interrupt: id, round, at: last.at, form, index, toolCall, message: toolCall && message, name: "" };
-        requests.push({ ask, tool: call.name, arguments: call.args, question });
+/** @param {Reader} reader @param {Entry} entry @param {Ask[]} known @param {Set<string>} ended @returns {Promise<Request[]>} */
+async function unnamedRequests(reader, entry, known, ended) {
+  const { thread: { archive, conversation }, values } = reader, requests = [];
+  for (const { task, value: encoded } of archive.interruptWrites(entry)) {
+    const last = lastAsking(reader, entry, task), given = last.writes.findLast(([, channel]) => channel === RESUME);
+    const passed = given ? (await values.decode(given[2])).length : 0;
+    for (const { id = "", value, response_schema: schema } of [await values.decode(encoded)].flat()) {
+      const json = asJson(value), pause = await pauseOf(reader, entry, task, id);
+      const unended = pause.calls.filter((one) => !ended.has(endedKey(pause.caller, one.id))), calls = unended.length ? unended : pause.calls;
+      for (const [index, { form, call: found, question }] of subjectsOf(json, calls).entries()) {
+        const [caller, round] = form === "gate" ? [found.of, found.round] : [pause.caller, passed];
+        const key = digest(JSON.stringify(form === "gate" ? [caller, found.id, round] : [task, id, round, index, json]));
+        const stored = form === "plain" && known.find((one) => one.key === key); // only the process that paused the run knows `ended`
+        const call = stored ? pause.calls.find((one) => one.id === stored.toolCall) ?? {} : found, toolCall = call.id ?? "";
+        const message = toolCall && caller && conversation.lines.get(nameOf(caller))?.shown ? nameOf(caller) : "";
+        const ask = { key, checkpoint: entry.id, task, interrupt: id, round, at: last.at, form, index, toolCall, message, name: "", caller, alone: calls.length === 1 };
+        requests.push({ ask, tool: call.name, arguments: call.args, question, pause, schema, within: call.within });
       }
     }
   }
   return requests;
 }
 
-/**
- * The calls that a Send gave to a task. The path of such a task is like "~__pregel_push, 0000000001".
- * @param {Reader} reader @param {Entry} entry @param {string} path @param {any[]} calls
- */
-async function sentCalls({ values }, entry, path, calls) {
-  const index = /^~__pregel_push, (\d+)/.exec(path)?.[1];
-  const send = index && entry.values[TASKS] && sendsIn(await values.decode(entry.values[TASKS]))[Number(index)];
-  return send ? calls.filter(({ id }) => callsIn(send).some((one) => one.id === id)) : [];
+/** Whether the task has taken an answer, and has failed afterwards. @param {Reader} reader @param {Ask} ask */
+export async function isAnswered({ thread, values }, ask) {
+  const given = thread.archive.writes(place("", ask.checkpoint)).find(({ task, channel }) => task === ask.task && channel === RESUME);
+  return ask.form !== "gate" && Boolean(given) && (await values.decode(given.value)).length > ask.round;
 }
 
-/** @param {any} value of the channel for tasks */
-export const sendsIn = (value) => [value ?? []].flat(2).filter((one) => one?.node);
-
 /**
- * The form, the call and the question of each approval of an interrupt. A subgraph's call has no id here.
+ * The form, the call and the question of each approval of an interrupt.
  * @param {any} value @param {any[]} calls
  * @returns {{ form: Ask["form"], call: any, question: any }[]}
  */
 function subjectsOf(value, calls) {
+  if (value?.type === GATE && Array.isArray(value.calls)) return value.calls.map((call) => ({ form: "gate", call, question: undefined }));
   if (Array.isArray(value?.actionRequests) && value.reviewConfigs?.length === value.actionRequests.length) {
     const left = new Set(calls);
     return value.actionRequests.map(({ name, args, description }, i) => {
@@ -129,7 +126,7 @@ function subjectsOf(value, calls) {
   }
   if (value?.type === "tool_approval" && value.tool_call_id) {
     const { tool_call_id: id, name, args, description } = value;
-    return [{ form: "call", call: calls.find((one) => one.id === id && one.name === name) ?? { name, args }, question: { description } }];
+    return [{ form: "call", call: { id: calls.find((one) => one.id === id && one.name === name)?.id, name, args }, question: { description } }];
   }
   const text = JSON.stringify(value), named = calls.filter((one) => calls.length === 1 || isDeepStrictEqual(value, one.args) || text.includes(JSON.stringify(one.id)));
   return [{ form: "plain", call: named.length === 1 ? named[0] : {}, question: value }];

@@ -51,6 +51,8 @@ export class Link {
   erased = new Set();
   /** @type {WeakMap<object, import("./approvals.js").Fits>} the decisions that a run from a checkpoint takes */
   fits = new WeakMap();
+  /** @type {Set<string>} the calls of the run under way that have left the gate without an interrupt; see endedKey */
+  ended = new Set();
   /** @type {Set<string>} the input checkpoints of runs that a takeover keeps from starting */
   refused = new Set();
   /** @type {Tail | undefined} of the last list */

@@ -1,11 +1,14 @@
 // Keeps the approvals of a session in step with its thread; see asks.js, outcomes.js and resumes.js.
 
 import { approvalsOf, record } from "../approvals.js";
+import { readState } from "../gate.js";
+import { contradicts } from "./answers.js";
 import { place } from "./archive.js";
-import { asksWith, namedBy, paused, requestsOf } from "./asks.js";
+import { asksWith, isAbout, namedBy, requestsOf } from "./asks.js";
 import { closings } from "./outcomes.js";
+import { paused, upTo } from "./pauses.js";
 import { Reader } from "./reader.js";
-import { applyChanges, contradicts, nextStep } from "./resumes.js";
+import { applyChanges, nextStep } from "./resumes.js";
 
 /** @typedef {import("../causeway.js").Approval} Approval */
 
@@ -25,7 +28,7 @@ export class Recorder {
 
   /** @param {Approval[]} approvals */
   async #pending(approvals) {
-    return (await this.#link.reading(() => Promise.all(paused(this.#reader).map((entry) => requestsOf(this.#reader, entry, approvals))))).flat();
+    return (await this.#link.reading(() => Promise.all(paused(this.#reader).map((entry) => requestsOf(this.#reader, entry, approvals, this.#link.ended))))).flat();
   }
 
   /** All approvals of the session, if an unfinished run is at an interrupt or has passed one. */
@@ -36,14 +39,14 @@ export class Recorder {
   }
 
   /**
-   * Whether no decision can bring the run on, because a redaction or staff closed its approvals.
+   * Whether no decision can bring the run on, because a redaction, a deadline or staff closed its approvals.
    * @param {Approval[]} known
    */
   async isDropped(known) {
     const closed = known.filter(({ outcome }) => outcome);
     if (!closed.length) return false;
     const requests = await this.#pending(known);
-    if (!requests.length) return closed.length === known.length && known.at(-1).outcome.state === "dropped"; // the run has passed its interrupt
+    if (!requests.length) return closed.length === known.length && ["dropped", "expired"].includes(known.at(-1).outcome.state); // the run has passed its interrupt
     return requests.every(({ ask }) => closed.some(namedBy(ask)));
   }
 
@@ -66,13 +69,13 @@ export class Recorder {
     };
     // First the names, so that whoever gets a decision can find its interrupt.
     if (lacking.length) await link.persist((manner) => link.commit(plan, lacking[0].ask.checkpoint, manner));
-    for (const { ask, ...shown } of lacking) {
+    for (const { ask, tool, arguments: proposed, question, within } of lacking) {
       // A further question about a call shows what an earlier decision has made of its arguments.
-      const earlier = asksWith(this.#reader, paused(this.#reader), known).filter((one) => ask.toolCall && one.ask.toolCall === ask.toolCall);
+      const earlier = asksWith(this.#reader, paused(this.#reader), known).filter((one) => ask.toolCall && ask.form !== "gate" && isAbout(one.ask, ask.caller, ask.toolCall));
       const changed = earlier.findLast(({ approval }) => approval?.decision?.verdict === "change")?.approval.decision.arguments;
-      await session.askApproval(ask.name, { ...shown, arguments: changed ?? shown.arguments, message: ask.message || undefined });
+      await session.askApproval(ask.name, { tool, arguments: changed ?? proposed, question, within, message: ask.message || undefined });
     }
-    await this.#close(known.filter((one) => !one.outcome && !requests.some(({ ask }) => namedBy(ask)(one))));
+    if (known.some((one) => !one.outcome && !requests.some(({ ask }) => namedBy(ask)(one)))) await this.#close(known);
     await link.refresh();
   }
 
@@ -87,8 +90,22 @@ export class Recorder {
     if (!approvals.length) return;
     const link = this.#link, session = await link.opened();
     await link.readHistory();
-    for (const { approval, ...closing } of await closings(this.#reader, approvals)) await record(session, approval, closing);
+    const [head] = link.thread.heads("");
+    if (!head) return;
+    const asks = asksWith(this.#reader, upTo(this.#reader, head), approvals).filter(({ approval }) => approval);
+    for (const { approval, ...closing } of await closings(this.#reader, asks, await readClaims(session, asks))) await record(session, approval, closing);
     await link.refresh();
+  }
+
+  /**
+   * The approvals of a call. No node is asked unless the session waits, or the call is known to have one.
+   * @param {string} caller @param {string} call
+   */
+  async askedAbout(caller, call) {
+    const link = this.#link;
+    if (link.thread.labelled) await link.readHistory();
+    const own = (approvals) => asksWith(this.#reader, [...link.thread.archive.checkpoints.values()], approvals).filter(({ ask }) => ask.caller && isAbout(ask, caller, call));
+    return own([]).length ? own(await approvalsOf(await link.opened()) ?? []).filter(({ approval }) => approval) : [];
   }
 
   /**
@@ -98,10 +115,11 @@ export class Recorder {
    */
   async prepare({ checkpoint }) {
     const link = this.#link, entry = link.thread.archive.checkpoints.get(place("", checkpoint.id));
-    if (!entry || !asksWith(this.#reader, [entry], []).length) return () => true;
-    const asks = asksWith(this.#reader, [entry], await approvalsOf(await link.opened(), true) ?? []).filter(({ approval }) => approval);
-    applyChanges(checkpoint.channel_values, this.#rules.messages, asks);
-    const pending = (await link.reading(() => requestsOf(this.#reader, entry))).map(({ ask }) => ask.key);
+    const roots = entry ? [entry] : await link.reading(() => paused(this.#reader)); // the asks of a subgraph are stored with the root graph's checkpoint
+    if (!asksWith(this.#reader, roots, []).length) return () => true;
+    const asks = asksWith(this.#reader, roots, await approvalsOf(await link.opened(), true) ?? []).filter(({ approval }) => approval);
+    applyChanges(checkpoint.channel_values, asks);
+    const pending = entry ? (await link.reading(() => requestsOf(this.#reader, entry))).map(({ ask }) => ask.key) : [];
     return (id, value) => !asks.some((one) => pending.includes(one.ask.key) && ["", one.ask.interrupt].includes(id) && contradicts(value, one));
   }
 
@@ -111,14 +129,40 @@ export class Recorder {
    */
   async nextStep(policy) {
     await this.#link.refresh();
-    const approvals = await this.openApprovals();
-    if (!approvals.some(({ decision }) => decision)) return undefined;
+    const { thread } = this.#link, hasInterrupts = thread.heads("").some((head) => thread.archive.interrupts(head).length);
+    if (!thread.labelled && !hasInterrupts) return undefined;
+    const approvals = await approvalsOf(await this.#link.opened()) ?? [];
     await this.#link.readHistory();
     const step = await nextStep(this.#reader, approvals, policy);
-    if (step) return step;
+    if (step || !approvals.some(({ status }) => status === "decided")) return step;
     await this.#close(approvals); // a program may have died between the end of its run and the outcomes
-    const { thread } = this.#link; // or between a further interrupt and the approval for that interrupt
-    if (thread.heads("").some((head) => thread.archive.interrupts(head).length)) await this.ask(true);
+    if (hasInterrupts) await this.ask(true); // or between a further interrupt and the approval for that interrupt
     return undefined;
   }
+
+  /**
+   * Stores the failures of a step. A resume may have passed some of its interrupts.
+   * @param {import("./resumes.js").Action} step
+   */
+  async fail({ action, failures = [] }) {
+    const session = await this.#link.opened(), pending = (await this.#pending([])).map(({ ask }) => ask.key);
+    for (const { ask, reason } of failures) {
+      if (action === "fail" || pending.includes(ask.key)) await session.failApproval(ask.name, reason, { message: ask.message || undefined });
+    }
+  }
+}
+
+/**
+ * What the gate has seen of the calls that were granted, for each of their open approvals.
+ * @param {import("../causeway.js").Session} session @param {import("./asks.js").Asked[]} asks
+ */
+async function readClaims(session, asks) {
+  const found = new Map();
+  for (const { ask: granted, approval } of asks.filter((one) => one.approval.granted && one.ask.toolCall && one.ask.caller)) {
+    const same = asks.filter(({ ask }) => isAbout(ask, granted.caller, granted.toolCall));
+    if (found.has(granted) || same.every((one) => one.approval.outcome)) continue;
+    const state = await readState(session, { call: granted.toolCall, of: granted.caller, approval });
+    for (const { ask } of same) found.set(ask, state);
+  }
+  return found;
 }

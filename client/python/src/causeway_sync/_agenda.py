@@ -48,10 +48,17 @@ def question_before(message: str, messages: Sequence[Message]) -> Message | None
 
 
 def ended_unseen(approvals: Sequence[Approval]) -> list[Approval]:
-    """The approvals of the last pause, if they were closed without their program: by a deadline, or after a failure."""
+    """The approvals of the last pause, if one has ended in a way that leaves its run unfinished.
+
+    A handler that drops an approval itself does not get that approval again.
+    """
+
+    def is_unseen(one: Approval) -> bool:
+        state = one["outcome"]["state"]
+        return state in ("expired", "unknown") or (state == "dropped" and ("failure" in one or "granted" in one))
+
     last = [one for one in approvals if one.get("message") == approvals[-1].get("message")]
-    is_unseen = any("failure" in one or one.get("outcome", {}).get("state") == "expired" for one in last)
-    return last if is_unseen and all(one["status"] == "closed" for one in approvals) else []
+    return last if all("outcome" in one for one in approvals) and any(map(is_unseen, last)) else []
 
 
 def agenda_of(

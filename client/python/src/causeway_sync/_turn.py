@@ -62,7 +62,7 @@ class _Turn:
     approvals: list[Approval] = field(default_factory=list, kw_only=True)
     """With the option ``resumes``: the decided approvals that the handler is to carry out and close.
 
-    If the last ones have expired, or were dropped after a failure, the handler gets those, with the status "closed".
+    If the last ones have ended without an answer, as at a deadline, the handler gets those, with the status "closed".
     """
     stopped: bool = field(default=False, init=False)
     """The answer is no longer wanted."""

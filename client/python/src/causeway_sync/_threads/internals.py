@@ -12,7 +12,7 @@ from .run import STRICT
 def unsupported(part: str) -> CausewayError:
     return CausewayError(
         f"LangGraph {version('langgraph')} lacks {part}, which CausewaySaver needs: "
-        "install a tested version, such as langgraph~=1.3.5"
+        "install a tested version, such as langgraph~=1.3.7"
     )
 
 
@@ -29,6 +29,7 @@ def check_internals() -> None:
     from langgraph.graph import MessagesState, StateGraph  # a program that only reads checkpoints may lack this package
 
     _find("langgraph.checkpoint.serde.types:_DeltaSnapshot")
+    _find("langgraph.errors:is_invalid_resume")
     keys = vars(_find("langgraph._internal._constants")).values()
     for key in (ERROR, INTERRUPT, RESUME, STRICT):
         if key not in keys:
