@@ -12,7 +12,6 @@ import socket
 import sys
 from dataclasses import dataclass
 from hashlib import sha256
-from typing import cast
 
 from causeway_sync import AsyncClient, AsyncTurn, CausewayError
 from causeway_sync.langgraph import CausewaySaver, CausewayStore, GraphHandler, ToolClaims
@@ -20,10 +19,9 @@ from langchain_core.messages import AIMessage, BaseMessage, SystemMessage, trim_
 from langchain_core.tools import tool
 from langchain_openai import ChatOpenAI
 from langgraph.config import get_store
-from langgraph.graph import END, START, MessagesState, StateGraph
+from langgraph.graph import START, MessagesState, StateGraph
 from langgraph.prebuilt import ToolNode, tools_condition
 from langgraph.runtime import Runtime, get_runtime
-from langgraph.types import interrupt
 from openai import OpenAIError
 from pydantic import SecretStr
 
@@ -93,13 +91,6 @@ def refund(euros: int) -> str:
 TOOLS = [find_parcel, remember, recall, refund]
 
 
-def review(state: MessagesState) -> None:
-    """Pauses the run until staff have decided on each refund."""
-    for call in cast(AIMessage, state["messages"][-1]).tool_calls:
-        if call["name"] == "refund":
-            interrupt(call["args"])
-
-
 async def prompt(state: MessagesState, run: Run) -> list[BaseMessage]:
     """The memories and the recent conversation."""
     memories = (await get_store().asearch(run.memories, limit=sys.maxsize))[-20:]  # the store gives the oldest first
@@ -125,14 +116,13 @@ async def run_agent(site: str, node: str) -> None:
     async with AsyncClient(node) as client:
         saver = CausewaySaver(client, prefix="", keep_approvals=True)  # the thread is the browser's session
         store = CausewayStore(client, labels=lambda namespace: {"user": namespace[1]})  # for "Forget me"
+        claims = ToolClaims(saver, ["remember", "refund"], approve=["refund"])
 
         builder = StateGraph(MessagesState, context_schema=Run)
         builder.add_node("model", call_model)
-        builder.add_node("review", review)
-        builder.add_node("tools", ToolNode(TOOLS, awrap_tool_call=ToolClaims(saver, ["remember", "refund"]).awrap))
+        builder.add_node("tools", ToolNode(TOOLS, awrap_tool_call=claims.awrap))
         builder.add_edge(START, "model")
-        builder.add_conditional_edges("model", tools_condition, {"tools": "review", END: END})
-        builder.add_edge("review", "tools")
+        builder.add_conditional_edges("model", tools_condition)
         builder.add_edge("tools", "model")
         graph = builder.compile(checkpointer=saver, store=store)
 

@@ -10,7 +10,7 @@ import { edges } from "./cluster.mjs";
 const adapters = ["langgraph", "openai-agents", "ai-sdk"];
 
 // A page's JavaScript blocks form one program. A text block is the output of the block before it.
-for (const page of ["client/js/README", ...adapters.map((name) => `docs/integrate/${name}`)]) {
+for (const page of ["client/js/README", "docs/develop/serving", ...adapters.map((name) => `docs/integrate/${name}`)]) {
   test(page, async () => {
     const text = await readFile(`../../${page}.md`, "utf8");
     const blocks = [...text.matchAll(/^```(?<kind>\w+)\n(?<body>.*?)^```/gms)].map(({ groups }) => groups);
