@@ -1,5 +1,6 @@
 // A program's line to the tester, which is its model and its bank.
 
+export const DEATH = new Error("the program is dead");
 export const answers = new Map(); // the resolver of each question, by its number
 let numbers = 0;
 
@@ -37,7 +38,7 @@ export class Life {
     answers.set(id, resolve);
     this.tell(what, { id, ...fields });
     const answer = await promise;
-    if (!answer) this.death.abort();
+    if (!answer) this.death.abort(DEATH);
     this.death.signal.throwIfAborted();
     return answer;
   }
@@ -45,7 +46,7 @@ export class Life {
   /** The client calls this before each request. The nodes need no token. */
   token = () => {
     if (--this.fuse === 0) {
-      this.death.abort();
+      this.death.abort(DEATH);
       this.tell("died");
     }
     this.death.signal.throwIfAborted();

@@ -3,7 +3,7 @@
 import { registerHooks } from "node:module";
 import { createInterface } from "node:readline";
 import { pathToFileURL } from "node:url";
-import { Life, answers, send } from "./life.mjs";
+import { DEATH, Life, answers, send } from "./life.mjs";
 
 // The frameworks are installed in integrations/js, and the tester chooses the folder of the adapters.
 const frameworks = new URL("../../../integrations/js/package.json", import.meta.url).href;
@@ -19,15 +19,14 @@ const { Client } = await import("@causeway-sync/client");
 const programs = { langgraph: await import("./graphs.mjs"), agents: await import("./agents-sdk.mjs"), ai: await import("./ai-sdk.mjs") };
 const lives = new Map();
 
-// A dead program leaves promises behind that fail. A living one must not.
-process.on("unhandledRejection", (error) => console.error("unhandled:", error));
+// A dead program leaves promises behind that fail. Any other such failure ends the worker, as it would end a real program.
+process.on("unhandledRejection", (error) => {
+  if (error !== DEATH && error?.cause !== DEATH) throw error;
+});
 
 function start({ life: name, program }) {
   const life = new Life(name, program), client = new Client({ nodes: [program.node], space: program.space, token: life.token });
-  life.death.signal.addEventListener("abort", () => {
-    lives.delete(name);
-    client.close();
-  });
+  life.death.signal.addEventListener("abort", () => lives.delete(name));
   const built = Promise.try(programs[program.framework].start, life, client);
   lives.set(name, { life, built, queue: built.catch(life.report), waiting: 0 });
 }
@@ -51,7 +50,7 @@ for await (const line of createInterface({ input: process.stdin })) {
   } else if (command.do === "start") start(command);
   else if (!running) continue; // it is dead
   else if (command.do === "fuse") running.life.fuse = command.requests;
-  else if (command.do === "stop") running.life.death.abort();
+  else if (command.do === "stop") running.life.death.abort(DEATH);
   else obey(running, command);
 }
 process.exit();
