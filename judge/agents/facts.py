@@ -64,6 +64,8 @@ class Facts:
     decisions: list[Decision] = field(default_factory=list)
     ledger: list[Entry] = field(default_factory=list)
     steps: set[str] = field(default_factory=set)  # that were taken
+    histories: list[str] = field(default_factory=list)  # that the model has read
+    answered: bool = False  # the model has given its last word
     log: list[str] = field(default_factory=list)
     began: float = field(default_factory=time.time)
     active: float = field(default_factory=time.time)  # when the last thing happened
@@ -81,12 +83,14 @@ class Facts:
 
     def ask_model(self, life: Life, history: str, tools: list[str]) -> Json:
         """The model asks for the plan's calls that its history lacks. An agent without the tool asks the till."""
+        self.histories.append(history)
         if "refund" in tools:
             calls = self.propose(life, history)
         else:
             is_due = tools[0].startswith("transfer") or not (tools[0] in history or ASIDE in history)
             arguments = {} if tools[0].startswith("transfer") else {"input": QUESTION}
             calls = [{"id": f"desk_{next(self.count)}", "name": tools[0], "arguments": arguments}] * is_due
+        self.answered |= not calls
         said = ", ".join(f"{call['id']} {call['arguments'].get('ticket', call['name'])}" for call in calls)
         self.note(f"{life.name}: the model says {said or ANSWER}")
         return {"calls": calls, "text": "" if calls else ANSWER}

@@ -40,6 +40,8 @@ class Allowance(StrEnum):
     TWICE_AFTER_DEATH = "twice: a program without the gate died"
     TWICE_IN_CUT = "twice: two sites ran a tool without a claim, and a link was cut"
     LOST = "not asked: the program died with the model's call"
+    OFFLINE = "not asked: a tool with its own interrupt got no claim in a cut, and the model was told"
+    AFTER_REFUSAL = "not asked: a review node had asked about an earlier call, which was refused"
     AGAIN = "proposed again: a program died, or two sites answered"
     STAFF_ANSWERED = "no answer: staff have replied"
     ANSWER_LOST = "no answer: a program without serve died"
@@ -96,7 +98,7 @@ class Verdict:
     def judge_session(self) -> None:
         steps, proposals = self.facts.steps, list(self.facts.proposals)
         unclosed = [approval["call"] for approval in self.end.approvals if state_of(approval) == "open"]
-        self.require(Law.NOT_ASKED, self.end.approvals, "the record is empty")
+        self.require(Law.NOT_ASKED, self.end.approvals or self.was_offline(), "the record is empty")
         self.require(Law.OPEN, not unclosed or self.failed, ", ".join(unclosed))
         self.require(Law.LISTED, bool(unclosed) == ("approval" in self.end.reasons), str(self.end.reasons))
         has_reason = any(state_of(one) == "open" and one.get("failure") for one in self.end.approvals)
@@ -117,7 +119,18 @@ class Verdict:
 
     def is_ambiguous(self) -> bool:
         """Whether the adapter may be unable to carry out a decision."""
-        return self.shape.asks not in ("", "gate")
+        several = self.plan.together and len(self.plan.calls) > 1
+        match self.shape.asks:
+            case "inside":
+                return several and self.shape.layout == "node"
+            case "review":
+                return several
+        return self.shape.asks == "schema"
+
+    def was_offline(self) -> bool:
+        claims_first = self.shape.guard == "claim" and self.shape.asks in ("inside", "schema")
+        is_told = any("the site is offline" in history for history in self.facts.histories)
+        return claims_first and is_told and any(self.plan.weather.cuts)
 
     def judge_call(self, ticket: str) -> None:
         approvals = [approval for approval in self.end.approvals if ticket in tickets_of(approval)]
@@ -130,9 +143,21 @@ class Verdict:
         for approval in approvals:
             self.judge_outcome(approval, decisions, entries)
         if not approvals and not self.failed:
-            self.require(Law.NOT_ASKED, False, ticket, (Allowance.LOST, self.facts.proposals[ticket].life.died))
+            self.judge_unasked(ticket)
         if decisions and all(decision.arguments for decision in decisions) and not self.failed:
             self.judge_approved(decisions[-1], approvals, entries)
+
+    def judge_unasked(self, ticket: str) -> None:
+        refused = [number_of(one.ticket) for one in self.facts.decisions if one.verdict == "refuse"]
+        follows_refusal = self.plan.together and any(number < number_of(ticket) for number in refused)
+        self.require(
+            Law.NOT_ASKED,
+            False,
+            ticket,
+            (Allowance.OFFLINE, self.was_offline()),
+            (Allowance.AFTER_REFUSAL, self.shape.asks == "review" and follows_refusal),
+            (Allowance.LOST, self.facts.proposals[ticket].life.died),
+        )
 
     def judge_entry(self, entry: Entry, decisions: list[Decision], approvals: list[Json]) -> None:
         given, before = entry.arguments, [decision for decision in decisions if decision.at < entry.at]

@@ -95,7 +95,7 @@ class Story:
     def begin(self, patience: float) -> Iterator[None]:
         self.start("A")
         self.say(QUESTION)
-        while not self.record("A") and time.time() < self.facts.active + patience:
+        while not (self.record("A") or self.facts.answered) and time.time() < self.facts.active + patience:
             yield
 
     def play(self, round: int) -> Iterator[None]:
