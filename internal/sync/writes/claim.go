@@ -154,6 +154,9 @@ func AskUntilDecided(h Host, ask protocol.ClaimAsk) (told *protocol.ClaimTold, f
 		for pause := firstAskPause; told != nil && told.Waits != "" && pause <= lastAskPause && h.ClientWaits(); pause *= 2 {
 			h.Breaker().Heard() // the core answers, although it has not decided
 			h.Pause(pause)
+			if h.Breaker().Open() { // the core has left other requests without an answer meanwhile
+				return coreSlow
+			}
 			told = h.AskClaim(ask)
 		}
 		if told == nil {
