@@ -31,6 +31,7 @@ func (h *uplinkHost) Lost(l origins.Loss) {
 	}
 	n.w.limits.Note(giveUpAfter, true)
 	n.checkChainsKept(l)
+	n.disk.noteRemade(l.Heads)
 	n.repairs.RetryGivenUp(l)
 	n.committed("stand-in", l.Heads)
 	for _, head := range l.Heads {

@@ -54,17 +54,43 @@ func (d *disk) noteTry(tx session.Reader, a *writes.Answer) *ledger.Try {
 
 	// An answer does not list all ops of its try: not a [session.Saw], for one. So the try has made all that the feed has
 	// gained, back to the last op that the disk had committed before.
+	d.noteMade(tx, try, a.Ops[0].Space, a.Ops[len(a.Ops)-1].Dot, a.Ops)
+	return try
+}
+
+// noteRemade enters the ops that a give-up has committed in the place of lost ones. Otherwise the next try would count
+// them as its own, with a later time.
+func (d *disk) noteRemade(heads []protocol.FeedHead) {
+	n := d.n
+	err := n.inspect(func(r session.Reader) error {
+		for _, head := range heads {
+			if head.Origin == n.origin {
+				d.noteMade(r, n.w.ledger.BeginTry(n, n.starts, n.w.now), head.Space, vclock.Dot{Origin: head.Origin, Seq: head.Head.Seq}, nil)
+				d.noteWritten()
+			}
+		}
+		return nil
+	})
 	d.tried = nil
-	space, dot := a.Ops[0].Space, a.Ops[len(a.Ops)-1].Dot
+	if err != nil {
+		n.problem("no step fails", "read the ops of a give-up: %v", err)
+	}
+}
+
+// noteMade sets d.tried to the ops of a feed that end at a dot, and that the disk had not committed before. answered are
+// those that the try's answer lists.
+func (d *disk) noteMade(tx session.Reader, try *ledger.Try, space string, dot vclock.Dot, answered []session.Op) {
+	n := d.n
+	d.tried = nil
 	for ; dot.Seq > 0; dot.Seq-- {
 		hash := hashAt(tx, space, dot)
-		listed := slices.IndexFunc(a.Ops, func(op session.Op) bool { return op.Dot == dot })
+		listed := slices.IndexFunc(answered, func(op session.Op) bool { return op.Dot == dot })
 		if listed >= 0 && hash == (protocol.Hash{}) {
 			n.problem("what is written can be read", "%v of %s is not in its own transaction", dot, space)
 			continue
 		}
 		if listed >= 0 {
-			d.tried = append(d.tried, try.Made(a.Ops[listed], hash))
+			d.tried = append(d.tried, try.Made(answered[listed], hash))
 			continue
 		}
 		if slices.ContainsFunc(n.w.ledger.OpsAt(space, dot), d.holds.Has) {
@@ -80,7 +106,6 @@ func (d *disk) noteTry(tx session.Reader, a *writes.Answer) *ledger.Try {
 	for _, op := range d.tried {
 		op.Write.Misled = n.misled(op.Made())
 	}
-	return try
 }
 
 // noteWritten enters the ops of the transaction that the disk has just run.

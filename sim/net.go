@@ -49,7 +49,6 @@ type path struct {
 	loss, duplicate, corrupt, spread netem.Source
 	order                            netem.Order
 	spell                            netem.Spell
-	spellSince                       time.Duration // when the last message was sent in a good time
 }
 
 // reset forgets everything that was said about paths: faults have changed.
@@ -261,23 +260,6 @@ func (t *network) giveUp(p *path) {
 	}
 }
 
-// longestCoreSpell bounds a bad time of the link between two core nodes.
-const longestCoreSpell = 2 * time.Second
-
-// endLongSpell ends a bad time between two core nodes that has lasted too long.
-//
-// A bad time lasts a number of messages, and a sender that backs off sends few. So a burst can turn into a cut of any length, which
-// the plan does not list as a fault. The core is promised to be ready only without a fault, so its cuts must come from the plan.
-func (t *network) endLongSpell(p *path) {
-	betweenCores := p.from.core != nil && p.to.core != nil
-	if betweenCores && t.w.now > p.spellSince+longestCoreSpell {
-		p.spell = netem.Spell{}
-	}
-	if p.spell == (netem.Spell{}) {
-		p.spellSince = t.w.now
-	}
-}
-
 // sendMessage lets every fault befall the message as a whole.
 func (t *network) sendMessage(p *path, m parcel) {
 	rng, q := t.w.chance.net, &p.quality
@@ -286,9 +268,11 @@ func (t *network) sendMessage(p *path, m parcel) {
 		copies = max(q.Copies, 2)
 		t.w.facts["message_copied"] += copies - 1
 	}
-	t.endLongSpell(p)
 	if p.loses(rng) {
 		t.w.facts["message_lost"]++
+		if p.from.core != nil && p.to.core != nil { // TCP loses no single message, so for the readiness of the core this is a fault
+			t.w.calm.since = max(t.w.calm.since, t.w.now)
+		}
 		m.lost("loss")
 		return
 	}

@@ -50,6 +50,9 @@ func (i *Idle) Changed(at protocol.Instant, space string, sessions ...string) {
 	}
 }
 
+// RemembersFrom returns the moment from which all changes are remembered. Earlier ones are left to the clocks.
+func (i *Idle) RemembersFrom() protocol.Instant { return i.since }
+
 // Changed names sessions of a space that have changed.
 type Changed struct {
 	Space    string
