@@ -360,12 +360,12 @@ bin/released/%/client:
 # mistakes-test: the simulator, the dense and the random tester, the judge of restores and the tester of agent programs
 # still catch every seeded mistake.
 mistakes-test: build $(AGENT_PACKAGES) bin/released/$(BEFORE_GATE)/causeway bin/released/$(BEFORE_GATE)/client
-	python3 -m judge.agents.mistakes bin/released/$(BEFORE_GATE)/causeway bin/released/$(BEFORE_GATE)/client
 	python3 -m judge.pairs.mistakes $(BIN)
 	python3 -m judge.pairs.askers $(BIN)
 	python3 -m judge.restores $(BIN) --mistakes
 	$(SHIPPED) $(GO) test -count=1 -tags soak -timeout 0 -run '^Test(MistakesAreCaught|HarmlessChangesPass)$$' ./sim/mistakes
 	$(SHIPPED) $(GO) test -count=1 -tags soak -timeout 0 -run '^TestMistakesAreFound$$' ./internal/session/dense
+	python3 -m judge.agents.mistakes bin/released/$(BEFORE_GATE)/causeway bin/released/$(BEFORE_GATE)/client
 
 # mistakes: makes each seeded mistake, looks for the seeds that catch it, and writes them down (an hour). It rewrites
 # sim/mistakes/testdata/caught.txt and sim/mistakes/README.md.

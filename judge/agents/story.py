@@ -141,6 +141,8 @@ class Story:
                 self.tell(self.running[self.site], "fuse", requests=int(requests))
             case ["page"] if self.site in self.running:
                 self.tell(self.running[self.site], "page")
+                while self.is_busy():  # else staff would mostly decide first
+                    yield
 
     def say(self, text: str) -> None:
         if self.plan.shape.served:
