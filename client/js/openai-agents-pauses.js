@@ -105,7 +105,7 @@ async function store(history, result, within) {
   };
   const json = JSON.parse(result.state.toString()), hasContext = Object.keys(json.context.context ?? {}).length > 0;
   const state = mapStates(json, (one) => mapObjects({ ...one, context: { ...one.context, context: {} } }, refer));
-  await editMetadata(session, asked.at(-1).message, { paused: { state, hasContext, calls: asked.map(({ call, message }) => ({ call, message })) } });
+  await editMetadata(session, asked.at(-1).message, { paused: { state, hasContext, within, calls: asked.map(({ call, message }) => ({ call, message })) } });
   const approvals = [];
   for (const { call, ...body } of asked) approvals.push(await session.askApproval(call, body));
   return approvals;
@@ -162,13 +162,29 @@ export async function resume(history, agent, options) {
   }
   for (const [holder, paused] of new Map(items.filter((one) => one.paused).map((one) => [one.id, one.paused]))) {
     const approvals = paused.calls.map((one) => all.find(sameCall(one)));
-    if (!approvals.every((one) => one?.decision || one?.outcome)) continue;
-    const isOpen = approvals.some(({ outcome }) => !outcome);
-    if (!isOpen && (!isCutShort(approvals) || isAnswered(items, holder) || approvals.some((one) => resultOf(items, one)))) continue;
-    const result = await resumeRun(history, agent, { holder, paused, approvals, items }, options);
+    const asked = approvals.filter(Boolean);
+    if (!asked.length || !asked.every((one) => one.decision || one.outcome)) continue;
+    if (asked.length < approvals.length && await askForRest(session, agent, { paused, asked, items }, options.context)) continue;
+    const isOpen = asked.some(({ outcome }) => !outcome);
+    if (!isOpen && (!isCutShort(asked) || isAnswered(items, holder) || asked.some((one) => resultOf(items, one)))) continue;
+    const result = await resumeRun(history, agent, { holder, paused, approvals: asked, items }, options);
     if (result) return result;
   }
   return null;
+}
+
+/**
+ * Asks for the approvals that `pause` has not stored, because its program may have died. It returns false if the run's messages are gone.
+ * @param {import("./causeway.js").Session} session @param {any} agent
+ * @param {{ paused: any, asked: Approval[], items: { id: string, item: any }[] }} run @param {unknown} context
+ */
+async function askForRest(session, agent, { paused, asked, items }, context) {
+  const state = await stateOf(agent, paused, items, [], context);
+  for (const { call, message } of state ? paused.calls.filter((one) => !asked.some(sameCall(one))) : []) {
+    const interruption = state.getInterruptions().find(({ rawItem }) => callOf(rawItem) === call);
+    await session.askApproval(call, { tool: interruption.name, arguments: argumentsOf(interruption), message, within: paused.within });
+  }
+  return Boolean(state);
 }
 
 /**

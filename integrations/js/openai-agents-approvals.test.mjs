@@ -171,6 +171,22 @@ for (const shape of ["plain", "handoff", "nested"]) {
   });
 }
 
+for (const shape of ["plain", "nested"]) {
+  test(`resume asks for the calls that a broken pause has left: ${shape}`, async (t) => {
+    const prototype = Object.getPrototypeOf(clientOf(edges[0]).session("any")), { askApproval } = prototype;
+    const onlyFirst = t.mock.method(prototype, "askApproval", function (call, body) {
+      return call === "call_1" ? askApproval.call(this, call, body) : undefined;
+    });
+    const { session, ordered, go } = await pausedIn(shape, [1, 2], {}, { within: 3_600_000 });
+    onlyFirst.mock.restore();
+    await session.decide("call_1", "change", { arguments: { mg: 3 } });
+    assert.deepEqual([await go(), ordered, await recordOf(session)], [undefined, [], ["order 1 change", "order 2"]]);
+    assert.ok((await session.approvals())[1].deadline);
+    await session.decide("call_2", "approve");
+    assert.deepEqual([await go(), ordered.sort()], ["Done.", [2, 3]]);
+  });
+}
+
 test("a tool that fails has run, and a tripwire drops its call", async () => {
   const failing = await pausedIn("plain", [1], { execute: () => Promise.reject(new Error("late")) });
   const wired = await pausedIn("plain", [1], { inputGuardrails: [{ name: "wire", run: async () => ToolGuardrailFunctionOutputFactory.throwException() }] });

@@ -16,7 +16,7 @@ from agents import (
     tool_output_guardrail,
 )
 from agents.testing import ScriptedModel, assistant_message, function_call
-from causeway_sync import _gate
+from causeway_sync import _approvals, _gate
 from causeway_sync._gate import Ruling
 from causeway_sync.openai_agents import CausewaySession
 
@@ -237,3 +237,25 @@ async def test_any_callable_is_validated(name, function):
     bank.chat.decide("c90", "change", {"euros": "twenty"})
     await bank.session.resume(agent, context=bank.paid)
     assert (bank.paid, bank.states()) == ([5], ["ran", "dropped"])
+
+
+@pytest.mark.parametrize("shape", ["plain", "nested"])
+async def test_resume_asks_for_the_calls_that_a_broken_pause_has_left(name, shape, monkeypatch):
+    ask = _approvals.ask
+
+    def only_first(calls, call, *arguments, **fields):
+        if fields["arguments"] != {"euros": 5}:
+            raise ConnectionError
+        return ask(calls, call, *arguments, **fields)
+
+    bank = Bank(name, shape)
+    with monkeypatch.context() as patch, pytest.raises(ConnectionError):
+        patch.setattr(_approvals, "ask", only_first)
+        await bank.pause(5, 90, within=3600)
+    (first,) = bank.chat.approvals()
+    bank.chat.decide(first["call"], "change", {"euros": 4})
+    assert (await bank.resume(), bank.paid) == (None, [])
+    _, second = bank.chat.approvals()
+    assert (second["arguments"], "deadline" in second) == ({"euros": 90}, True)
+    bank.chat.decide(second["call"], "approve")
+    assert (await bank.resume(), sorted(bank.paid), bank.states()) == ("done", [4, 90], ["ran", "ran"])

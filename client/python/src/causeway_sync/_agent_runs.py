@@ -59,6 +59,8 @@ class Paused:
     state: Any  # None if messages of the run were removed, or its calls have outputs
     approvals: dict[str, Approval]  # by the id of the call
     answered: bool  # an earlier attempt, or the program itself, has stored outputs
+    is_partial: bool  # `pause` has not asked for all approvals, and its program may have died
+    within: float | None  # of `pause`
 
 
 class Runs:
@@ -72,23 +74,15 @@ class Runs:
         whole = result.to_state().to_json(context_serializer=lambda _: {})
         whole["context"]["context"] = {}  # the program's own context may hold secrets
         ids = [_call_of(item) for item in result.interruptions]
-        run = json.dumps({"calls": ids, "state": with_references(whole, items)})
-        name = _name_of(run)
+        run = json.dumps({"calls": ids, "within": within, "state": with_references(whole, items)})
         callers = [id for id, item in items if item.get("type", "").endswith(("_call", "_approval_request"))]
         if not callers:
             raise ValueError("the session lacks the call that needs an approval: give this session to the run")
-        messages = [_message_of(item, items) for item in result.interruptions]
-        holder = messages[-1] or callers[-1]
+        holder = _message_of(result.interruptions[-1], items) or callers[-1]
         # The state comes first, so that whoever gets a decision can resume.
         stored: dict[str, Any] = yield from calls.ask("GET", "messages", holder)
         yield from calls.edit_message(holder, stored.get("content"), {**(stored.get("metadata") or {}), KEY: run})
-        question = {"run": name, "message": holder}
-        approvals = []
-        for call, message, item in zip(ids, messages, result.interruptions, strict=True):
-            fields = {"tool": item.name, "arguments": _arguments_of(item), "message": message}
-            named = call if message else f"{call}.{name}"
-            approvals.append((yield from _approvals.ask(calls, named, within, question=question, **fields)))
-        return approvals
+        return (yield from _ask(calls, result.interruptions, items, _name_of(run), holder, within))
 
     def record_own_decisions(self, result: RunResult | RunResultStreaming) -> Steps[None]:
         """Closes the approvals that the program has answered with `RunState.approve` or `RunState.reject`."""
@@ -114,6 +108,9 @@ class Runs:
     ) -> RunResult | None:
         calls = await self.both.run_async(self.home.locate())
         for paused in await self.both.run_async(self._decided(calls)):
+            if paused.is_partial:
+                await self._ask_for_rest(calls, agent, paused, options)
+                continue
             passages = {call: Passage(one, one.get("tool") in claim) for call, one in paused.approvals.items()}
             gate = Gate(self.both, calls, passages, patience)
             if result := await self._attempt(agent, paused, gate, within, options):
@@ -122,6 +119,14 @@ class Runs:
             if gate.halt and gate.halt.problem and is_serving():
                 raise ClaimAwaited(gate.halt.problem, partial(_is_claimable, paused, gate))
         return None
+
+    async def _ask_for_rest(
+        self, calls: SessionCalls, agent: Agent[Any], paused: Paused, options: dict[str, Any]
+    ) -> None:
+        state = await RunState.from_json(agent, paused.state, context_override=options.get("context"))
+        rest = [item for item in state.get_interruptions() if _call_of(item) not in paused.approvals]
+        items, _ = await self.both.run_async(self.read())
+        await self.both.run_async(_ask(calls, rest, items, paused.name, paused.holder, paused.within))
 
     def _decided(self, calls: SessionCalls) -> Steps[list[Paused]]:
         """The runs that can go on, the oldest first."""
@@ -138,15 +143,13 @@ class Runs:
             outputs = (find_call(items, one["call"], one.get("message"))[1] for one in own.values())
             answered = is_answered(items, holder) or any(output is not None for output in outputs)
             text = "" if answered else (yield from _metadata_of(calls, holder)).get(KEY, "")
-            state = None
-            if _name_of(text) == name:
-                run = json.loads(text)
-                if own.keys() != set(run["calls"]):  # `pause` has yet to ask for the others
-                    continue
+            state, run = None, json.loads(text) if _name_of(text) == name else {}
+            if run:
                 with suppress(ItemGone):
                     state = restored(run["state"], items, _changes(own))
             if is_open or state:
-                found.append(Paused(name, holder, state, own, answered))
+                is_partial = bool(state) and own.keys() != set(run["calls"])
+                found.append(Paused(name, holder, state, own, answered, is_partial, run.get("within")))
         return found
 
     async def _attempt(
@@ -237,6 +240,18 @@ class Runs:
             )
             state: State = passage.seen or ("handed" if not is_kept_out else "refused" if is_refused else "dropped")
             yield from _gate.close(gate.calls, approval, state, arguments_to_run(approval) if state == "ran" else None)
+
+
+def _ask(
+    calls: SessionCalls, asked: list[ToolApprovalItem], items: Items, run: str, holder: str, within: float | None
+) -> Steps[list[Approval]]:
+    question, approvals = {"run": run, "message": holder}, []
+    for item in asked:
+        call, message = _call_of(item), _message_of(item, items)
+        fields = {"tool": item.name, "arguments": _arguments_of(item), "message": message}
+        named = call if message else f"{call}.{run}"
+        approvals.append((yield from _approvals.ask(calls, named, within, question=question, **fields)))
+    return approvals
 
 
 def _prepare(state: RunState[Any, Any], gate: Gate) -> Steps[bool]:
