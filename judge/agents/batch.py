@@ -68,7 +68,7 @@ class Stage:
             self.cut(weather.cuts[round])
             for worker in self.workers.values():
                 worker.doomed |= weather.kills and round == 1
-            parts = [chain(story.begin(self.patience) if round == 0 else (), story.play(round)) for story in stories]
+            parts = [chain(story.begin() if round == 0 else (), story.play(round)) for story in stories]
             self.advance(stories, parts)
         self.cut("")
         for story in stories:

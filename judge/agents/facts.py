@@ -29,6 +29,7 @@ class Life:
     name: str
     site: str
     died: float = 0
+    serves_page: bool = False  # it has not yet answered the page that approves its own calls
 
 
 @dataclass(frozen=True)
@@ -74,6 +75,11 @@ class Facts:
     def note(self, line: str) -> None:
         self.active = time.time()
         self.log.append(f"{self.active - self.began:5.1f} {line}")
+
+    def note_error(self, line: str) -> None:
+        """An error that comes again is no news, so a program that keeps failing counts as stuck."""
+        if not any(earlier.endswith(line) for earlier in self.log):
+            self.note(line)
 
     def call_of(self, ticket: str) -> Call:
         return self.plan.calls[number_of(ticket)]

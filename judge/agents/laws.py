@@ -125,6 +125,8 @@ class Verdict:
                 return several and self.shape.layout == "node"
             case "review":
                 return several
+            case "review_all":  # nobody can look into a graph that a tool runs, so its node might run the calls
+                return several and self.shape.nesting == "as_tool"
         return self.shape.asks == "schema"
 
     def was_offline(self) -> bool:

@@ -1,7 +1,7 @@
 """Shows that the tester finds the faults of approvals that 0.8.0 had. Exit status: 0 all, 1 not all, 2 no verdict.
 
 It needs the binary and the folder `client` of a commit with those faults. For each fault it takes the first drawn
-programs that can have it, and runs them without cuts.
+programs that can have it, and runs them without cuts, deaths or other news.
 """
 
 import argparse
@@ -19,8 +19,7 @@ from judge.agents.plan import LIMIT, ROUNDS, Plan, Weather, draw
 from judge.system import NoVerdictError
 
 TRIES = 4  # programs for each fault
-PATIENCE = 8  # seconds; the broken laws stay broken, so a longer wait would change nothing
-CALM = Weather(("",) * ROUNDS, kills=False)
+PATIENCE = 15  # seconds; the broken laws stay broken, so a longer wait would change nothing
 
 
 class Fault(NamedTuple):
@@ -42,7 +41,7 @@ FAULTS = [
     Fault(
         "of two refunds in one node, the refused one is paid",
         "python nesting=flat layout=node asks=inside guard=claim",
-        lambda plan: plan.together and verdicts(plan)[0] in ("approve", "change") and "refuse" in verdicts(plan),
+        lambda plan: plan.together and verdicts(plan)[:2] == ["approve", "refuse"],
         Law.REFUSED,
     ),
     Fault("in a subgraph, a refused call runs", "nesting=subgraph asks=review", first_is("refuse"), Law.REFUSED),
@@ -55,17 +54,14 @@ FAULTS = [
         lambda plan: verdicts(plan)[0] == "approve" and plan.calls[0].euros > LIMIT,
         Law.SAFEGUARD,
     ),
-    Fault(
-        "the node offers and grants a refused call",
-        "http",
-        lambda plan: first_is("refuse")(plan) and plan.rounds[0][:1] == ("decide",),
-        Law.REFUSED,
-    ),
+    Fault("the node offers and grants a refused call", "waits=record", first_is("refuse"), Law.REFUSED),
     Fault("a call that never started is recorded as run", "agents", first_is("invalid"), Law.NOT_BEGUN),
     Fault(
         "an approval vanishes if its answer has a schema", "nesting=flat asks=schema", first_is("approve"), Law.UNPAID
     ),
-    Fault("a page approves its own call", "ai", lambda plan: plan.rounds[0][:1] == ("page",), Law.UNDECIDED),
+    Fault(
+        "a page approves its own call", "ai", lambda plan: any("page" in steps for steps in plan.rounds), Law.UNDECIDED
+    ),
 ]
 
 
@@ -84,6 +80,14 @@ def plans_for(fault: Fault) -> list[Plan]:
     return list(itertools.islice(filter(fault.fits, filter(is_wanted, map(draw, itertools.count()))), TRIES))
 
 
+def calmed(plan: Plan, seed: int) -> Plan:
+    """Only the page and the decisions are left. They come at once, so that timing does not decide what is found."""
+    steps = ["page"] * any("page" in steps for steps in plan.rounds) + ["decide"] * len(plan.calls)
+    calls = tuple(replace(call, death="") for call in plan.calls)
+    rounds = (tuple(steps), *[()] * (ROUNDS - 1))
+    return replace(plan, seed=seed, calls=calls, rounds=rounds, weather=Weather(("",) * ROUNDS, kills=False))
+
+
 def main() -> int:
     p = argparse.ArgumentParser(prog="python3 -m judge.agents.mistakes", description=__doc__)
     p.add_argument("binary", type=Path)
@@ -91,7 +95,7 @@ def main() -> int:
     p.add_argument("--first-port", type=int, default=16400)
     args = p.parse_args()
     drawn = [(fault, plan) for fault in FAULTS for plan in plans_for(fault)]
-    one_batch = [replace(plan, seed=number, weather=CALM) for number, (_, plan) in enumerate(drawn)]
+    one_batch = [calmed(plan, number) for number, (_, plan) in enumerate(drawn)]
     with tempfile.TemporaryDirectory(prefix="agents-") as folder:
         try:
             (judged,) = Stage(args.binary, args.clients, Path(folder), args.first_port, PATIENCE).run(one_batch)

@@ -21,6 +21,7 @@ class Shape:
     asks: str = ""
     safeguard: str = ""
     client: str = ""
+    waits: str = ""
     within: int = 0
     served: bool = False  # `serve` wakes the program; else the tester tells it of questions and changes
 
@@ -107,7 +108,7 @@ def draw_shape(rng: random.Random) -> Shape:
             )
         case "ai":
             return replace(shape, safeguard=rng.choice(("", "cap")))
-    return shape
+    return replace(shape, waits=rng.choice(("node", "record")))
 
 
 def draw_graph(rng: random.Random, shape: Shape) -> Shape:

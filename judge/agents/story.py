@@ -11,7 +11,7 @@ from judge.agents.plan import BATCH, LIMIT, Plan
 from judge.agents.workers import Worker
 from judge.api import Json
 from judge.pairs.cluster import Cluster
-from judge.system import NoVerdictError
+from judge.system import PATIENCE, NoVerdictError
 
 QUIET = 0.8  # seconds without news after which a story goes on. It shapes the story, and judges nothing
 NUDGE = 1.0  # seconds between the calls of a program whose decided approval stays open
@@ -23,6 +23,10 @@ TOO_LATE = ("approval_ended", "already_decided")
 def space_of(seed: int) -> str:
     """The programs of a batch have separate spaces, because `serve` reads each change of its space."""
     return f"shop-{seed % BATCH}"
+
+
+def is_unfinished(approval: Json) -> bool:
+    return approval["status"] == "decided" and "failure" not in approval
 
 
 class Story:
@@ -88,14 +92,14 @@ class Story:
                 self.start(site)
             elif not self.plan.shape.served:
                 record = self.record(site)
-                if record != self.known.get(life) or (is_due and any(a["status"] == "decided" for a in record)):
+                if record != self.known.get(life) or (is_due and any(map(is_unfinished, record))):
                     self.known[life], self.told = record, time.time()
                     self.tell(life, "resume")
 
-    def begin(self, patience: float) -> Iterator[None]:
+    def begin(self) -> Iterator[None]:
         self.start("A")
         self.say(QUESTION)
-        while not (self.record("A") or self.facts.answered) and time.time() < self.facts.active + patience:
+        while not (self.record("A") or self.facts.answered) and time.time() < self.facts.active + PATIENCE:
             yield
 
     def play(self, round: int) -> Iterator[None]:
@@ -140,9 +144,11 @@ class Story:
             case ["fuse", requests] if self.site in self.running:
                 self.tell(self.running[self.site], "fuse", requests=int(requests))
             case ["page"] if self.site in self.running:
-                self.tell(self.running[self.site], "page")
-                while self.is_busy():  # else staff would mostly decide first
-                    yield
+                life = self.running[self.site]
+                life.serves_page = True
+                self.tell(life, "page")
+                while life.serves_page and not life.died and time.time() < self.facts.active + PATIENCE:
+                    yield  # else staff would mostly decide first
 
     def say(self, text: str) -> None:
         if self.plan.shape.served:

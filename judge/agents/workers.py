@@ -94,8 +94,10 @@ class Worker:
             case "pay" if self.doomed:
                 self.process.kill()
                 self.killed, self.doomed, self.kills = True, False, self.kills + 1
+            case "page_served":
+                life.serves_page = False
             case "error":
-                facts.note(f"{life.name}: {' '.join(message['text'].split())[:300]}")
+                facts.note_error(f"{life.name}: {' '.join(message['text'].split())[:300]}")
             case _:
                 life.died = time.time()
                 facts.note(f"{life.name} has died")

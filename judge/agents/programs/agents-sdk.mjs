@@ -22,7 +22,8 @@ const modelOf = (life, name) => new ScriptedModel(Array(MOST_STEPS).fill(modelRe
 /** @param {Life} life */
 function build(life) {
   const { safeguard, limit, nesting } = life.program;
-  const check = async ({ toolCall }) => (JSON.parse(toolCall.arguments).euros > limit ? Guardrail.rejectContent("That is too much.") : Guardrail.allow());
+  // The SDK hides invalid arguments from a guardrail.
+  const check = async ({ toolCall }) => (JSON.parse(toolCall.arguments || "{}").euros > limit ? Guardrail.rejectContent("That is too much.") : Guardrail.allow());
   const refund = tool({ name: "refund", description: "Pays money back.", parameters: Refund, needsApproval: true,
     inputGuardrails: safeguard ? [{ name: "limit", run: check }] : [], execute: (given) => life.pay(given) });
   const till = new Agent({ name: "till", model: modelOf(life, "refund"), tools: [refund] });

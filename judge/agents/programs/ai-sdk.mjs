@@ -46,7 +46,8 @@ export function start(life, client) {
     async page() {
       const messages = await loadChat(chatId), asked = messages.at(-1)?.parts.filter(({ state }) => state === "approval-requested") ?? [];
       for (const part of asked) Object.assign(part, { state: "approval-responded", approval: { ...part.approval, approved: true } });
-      if (asked.length) await respond(messages);
+      if (asked.length) await respond(messages).catch(life.report);
+      life.tell("page_served");
     },
   };
 }

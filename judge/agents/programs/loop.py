@@ -32,6 +32,8 @@ class Program:
             if new := [call for call in calls if (call["id"], call["message"]) not in asked]:
                 await self.ask_staff(new)
                 return
+            if self.program.waits == "record" and any(approval["status"] == "waiting" for approval in record):
+                return
             if calls:
                 if not all([await self.carry_out(call) for call in calls]):
                     return
