@@ -211,7 +211,8 @@ func (l *Ledger) WithCauses(op *session.Op) (ops []*Op) {
 	}
 	add(placeOf(op))
 	for i := 0; i < len(ops); i++ {
-		if _, erases := ops[i].Body.(session.Erase); erases { // an erasure waits for nothing
+		_, erases := ops[i].Body.(session.Erase)
+		if _, byLabel := ops[i].Body.(session.LabelErasure); erases || byLabel { // an erasure waits for nothing
 			continue
 		}
 		for origin, seq := range ops[i].Deps.All() {
