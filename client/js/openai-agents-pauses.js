@@ -93,10 +93,12 @@ async function store(history, result, within) {
   if (!interruptions.length) return [];
   const items = await history.items(), calls = items.filter(({ item }) => isCall(item));
   if (!calls.length) throw new sdk.UserError("the session lacks the call that needs an approval: give this session to the run");
+  // The session may have the calls of other paused runs, whose messages hold those runs.
+  const last = calls.findLast(({ item }) => result.newItems.some(({ rawItem }) => callOf(rawItem) === callOf(item))) ?? calls.at(-1);
   const asked = interruptions.map((one) => {
     const named = { call: callOf(one.rawItem), tool: one.name };
     const own = calls.findLast(({ id, item }) => makes(item, named) && !resultOf(items, { ...named, message: id }));
-    return { ...named, message: (own ?? calls.at(-1)).id, arguments: argumentsOf(one), within };
+    return { ...named, message: (own ?? last).id, arguments: argumentsOf(one), within };
   });
   const references = new Map([...byReference(items)].map(([name, item]) => [canonical({ ...item, id: undefined }), name]));
   const refer = (value) => {

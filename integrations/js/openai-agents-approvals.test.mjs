@@ -147,7 +147,7 @@ async function pausedIn(shape, doses, more = {}, options = {}) {
   }
   await history.pause(await run(agentOf(true), "Please.", { session: history }), options);
   const go = async (steps = undefined) => (await history.resume(agentOf(false, steps), { claim: ["order"] }))?.finalOutput;
-  return { session, history, ordered, go };
+  return { session, history, ordered, go, agentOf };
 }
 
 for (const shape of ["plain", "handoff", "nested"]) {
@@ -186,6 +186,16 @@ for (const shape of ["plain", "nested"]) {
     assert.deepEqual([await go(), ordered.sort()], ["Done.", [2, 3]]);
   });
 }
+
+test("two paused runs of an agent as a tool keep their own states", async () => {
+  const { session, history, ordered, go, agentOf } = await pausedIn("nested", [6]);
+  const model = new ScriptedModel([[functionCall("clinic", { input: "dose" }, { callId: "later" })]]);
+  await history.pause(await run(agentOf(false, [ordering(90)]).clone({ model }), "Mine too.", { session: history }));
+  await session.decide("call_6", "approve");
+  await go([ordering(7)]); // the first run pauses again
+  for (const call of ["call_7", "call_90"]) await session.decide(call, "approve");
+  assert.deepEqual([await go(), await go(), ordered.sort()], ["Done.", "Done.", [6, 7, 90]]);
+});
 
 test("a tool that fails has run, and a tripwire drops its call", async () => {
   const failing = await pausedIn("plain", [1], { execute: () => Promise.reject(new Error("late")) });

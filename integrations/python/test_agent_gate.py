@@ -259,3 +259,16 @@ async def test_resume_asks_for_the_calls_that_a_broken_pause_has_left(name, shap
     assert (second["arguments"], "deadline" in second) == ({"euros": 90}, True)
     bank.chat.decide(second["call"], "approve")
     assert (await bank.resume(), sorted(bank.paid), bank.states()) == ("done", [4, 90], ["ran", "ran"])
+
+
+async def test_two_paused_runs_of_an_agent_as_a_tool_keep_their_own_states(name):
+    bank = await Bank(name, "nested").pause(6)
+    later = bank.agent(refunds(90), first=True).clone(
+        model=ScriptedModel([[function_call("till", {"input": "Pay."}, call_id="later")]])
+    )
+    await bank.session.pause(await Runner.run(later, "Mine too.", session=bank.session))
+    bank.decide(6, "approve")
+    assert await bank.resume(refunds(7)) is None  # the first run pauses again
+    for one in bank.chat.approvals(open=True):
+        bank.chat.decide(one["call"], "approve")
+    assert (await bank.resume(), await bank.resume(), sorted(bank.paid)) == ("done", "done", [6, 7, 90])

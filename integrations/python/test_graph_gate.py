@@ -330,3 +330,30 @@ def test_a_claim_with_the_question_covers_only_that_question(name: str) -> None:
 
     chat.complete(order("monday"), "ordered")
     assert (order("monday")["status"], order("tuesday")["status"]) == ("done", "claimed")
+
+
+def test_a_call_without_the_gate_is_closed_with_its_failed_sibling(name: str) -> None:
+    bank, asking = Bank(name), HumanInTheLoopMiddleware({"refund": True}, interrupt_mode="per_call")
+    with bank.asked(bank.agent(asking, checkpointer=bank.saver), "refund:5 refund:200"):
+        bank.decide({5: "approve", 200: "20,50"})
+        bank.failure()
+        bank.chat.close_approval("call-200", "dropped")
+        assert (bank.outcomes(), bank.paid) == ({5: ("handed", 5), 200: ("dropped", None)}, [5])
+
+
+def test_a_paid_call_of_an_agent_as_a_tool_is_not_dropped_with_a_later_one(name: str) -> None:
+    def graph() -> Any:
+        def delegate(task: str) -> str:
+            """Asks another agent, once for each word."""
+            return " ".join(inner.invoke({"messages": [word]})["messages"][-1].text for word in task.split())
+
+        inner = bank.agent()
+        return create_agent(Dispatcher(prompts=[]), [delegate], checkpointer=keeper(CLIENTS[0]))
+
+    bank = Bank(name, asks=lambda: interrupt("Refund?") == "approve")
+    with bank.asked(graph(), "refund:5 refund:900"):
+        bank.decide({5: "approve"})
+        until(lambda: len(bank.chat.approvals()) == 2)
+    with served(name, GraphHandler(graph())):  # after a restart, only the checkpoints tell of the first answer
+        bank.chat.decide(bank.chat.approvals()[1]["call"], "refuse")
+        assert (bank.outcomes(), bank.paid) == ({5: ("handed", 5), 900: ("refused", None)}, [5])

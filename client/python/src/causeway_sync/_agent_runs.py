@@ -75,7 +75,10 @@ class Runs:
         whole["context"]["context"] = {}  # the program's own context may hold secrets
         ids = [_call_of(item) for item in result.interruptions]
         run = json.dumps({"calls": ids, "within": within, "state": with_references(whole, items)})
-        callers = [id for id, item in items if item.get("type", "").endswith(("_call", "_approval_request"))]
+        # The session may have the calls of other paused runs, whose messages hold those runs.
+        own = {getattr(item.raw_item, "call_id", None) for item in result.new_items}
+        made = [(id, item) for id, item in items if item.get("type", "").endswith(("_call", "_approval_request"))]
+        callers = [id for id, item in made if item.get("call_id", "") in own] or [id for id, _ in made]
         if not callers:
             raise ValueError("the session lacks the call that needs an approval: give this session to the run")
         holder = _message_of(result.interruptions[-1], items) or callers[-1]

@@ -13,7 +13,7 @@ from .answers import Given, decision_in
 from .approvals import has_ended
 from .archive import Entry
 from .asks import Ask, given_values, pending_requests
-from .pauses import has_list, messages_of
+from .pauses import as_list, has_list, messages_of
 from .reader import Reader
 
 
@@ -43,7 +43,7 @@ def closings(
         said = [values[ask.key]] if ask.key in values else given_values(reader, ask)[ask.round : ask.round + 1]
         answered = next(filter(None, (_answered(reader, ask, entry) for entry in later)), None)
         given = None if "decision" in approval else _given(ask, approval, said, answered or {})
-        passed = said or any(reader.values.decode(one["metadata"]).get("source") == "loop" for one in later[:1])
+        passed = said or _has_passed(reader, ask, later)
         state = claimed.get(ask) or ("handed" if passed and ask.form != "gate" else "dropped")
         if given and given.verdict == "refuse":  # only the middleware is known to heed the program's own refusal
             state = "handed" if ask.form == "plain" and ask.tool_call else "refused"
@@ -66,6 +66,14 @@ def _run_after(reader: Reader, ask: Ask, checkpoints: Sequence[Entry]) -> list[E
             found.append(entry)
             ids.add(entry["id"])
     return found
+
+
+def _has_passed(reader: Reader, ask: Ask, later: Sequence[Entry]) -> bool:
+    """Whether the run has gone past an interrupt. A subgraph can do so without a new checkpoint of the root graph."""
+    archive, decode = reader.thread.archive, reader.values.decode
+    raised = (as_list(decode(one)) for _, _, one in archive.interrupts(archive.checkpoints["", ask.checkpoint]))
+    is_left = all(getattr(one, "id", "") != ask.interrupt for some in raised for one in some)
+    return is_left or any(decode(one["metadata"]).get("source") == "loop" for one in later[:1])
 
 
 def _given(ask: Ask, approval: Approval, said: list[Any], answered: Mapping[str, Any]) -> Given | None:
