@@ -100,11 +100,13 @@ class Stage:
             for story in unfinished:
                 while story.decide("C"):
                     pass
+            waiting = self.waiting()
+            for story in stories:
+                story.watch(waiting)
             quiet = time.time() - max(story.facts.active for story in stories)
             is_last = quiet > (self.patience if unfinished else AFTERMATH)
-            waiting = self.waiting()
             looked_at = [story for story in stories if is_last or story in unfinished or story.is_busy()]
-            verdicts = {story: Verdict(story.facts, story.end(waiting)) for story in looked_at}
+            verdicts = {story: Verdict(story.facts, story.end()) for story in looked_at}
             unfinished = [story for story, verdict in verdicts.items() if verdict.broken or story.is_busy()]
             if is_last and (not unfinished or quiet > self.patience):
                 return list(verdicts.values())

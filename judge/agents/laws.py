@@ -37,14 +37,18 @@ class Allowance(StrEnum):
     UNKNOWN = "unknown: a program died after the decision"
     HANDED = "not paid: a program without the gate died after the decision"
     CANNOT_TELL = "failed: the program's own interrupt names no call, or rejects the answer"
+    HELD = "paid, and still open: the call has no gate, and another call of its run has failed"
     TWICE_AFTER_DEATH = "twice: a program without the gate died"
     TWICE_IN_CUT = "twice: two sites ran a tool without a claim, and a link was cut"
     LOST = "not asked: the program died with the model's call"
     OFFLINE = "not asked: a tool with its own interrupt got no claim in a cut, and the model was told"
     AFTER_REFUSAL = "not asked: a review node had asked about an earlier call, which was refused"
+    OVERTAKEN = "not asked: two sites went on in a cut, and the other one's call counts"
     AGAIN = "proposed again: a program died, or two sites answered"
+    OLDER_RUN = "proposed again: a paused run of the Agents SDK does not see the run that the customer began later"
     STAFF_ANSWERED = "no answer: staff have replied"
     ANSWER_LOST = "no answer: a program without serve died"
+    NOT_REPEATED = "no answer: the Agents SDK in JavaScript died after its tools, and resume does not repeat the model"
 
 
 @dataclass(frozen=True)
@@ -98,6 +102,8 @@ class Verdict:
     def judge_session(self) -> None:
         steps, proposals = self.facts.steps, list(self.facts.proposals)
         unclosed = [approval["call"] for approval in self.end.approvals if state_of(approval) == "open"]
+        stored = json.dumps(self.end.messages)
+        is_js_agent = (self.shape.framework, self.shape.language) == ("agents", "javascript")
         self.require(Law.NOT_ASKED, self.end.approvals or self.was_offline(), "the record is empty")
         self.require(Law.OPEN, not unclosed or self.failed, ", ".join(unclosed))
         self.require(Law.LISTED, bool(unclosed) == ("approval" in self.end.reasons), str(self.end.reasons))
@@ -108,13 +114,15 @@ class Verdict:
             len(set(map(number_of, proposals))) == len(proposals),
             ", ".join(proposals),
             (Allowance.AGAIN, self.deaths or "twin" in steps),
+            (Allowance.OLDER_RUN, self.shape.framework == "agents" and "customer" in steps),
         )
         self.require(
             Law.NO_ANSWER,
-            unclosed or self.failed or ANSWER in json.dumps(self.end.messages),
+            unclosed or self.failed or ANSWER in stored,
             "",
             (Allowance.STAFF_ANSWERED, steps & {"reply", "takeover"}),
             (Allowance.ANSWER_LOST, self.deaths and not self.shape.served),
+            (Allowance.NOT_REPEATED, self.deaths and is_js_agent and '"tool_call_id"' in stored),
         )
 
     def is_ambiguous(self) -> bool:
@@ -125,6 +133,8 @@ class Verdict:
                 return several and self.shape.layout == "node"
             case "review":
                 return several
+            case "per_call":  # its interrupt checks the changed arguments
+                return any(decision.verdict == "invalid" for decision in self.facts.decisions)
             case "review_all":  # nobody can look into a graph that a tool runs, so its node might run the calls
                 return several and self.shape.nesting == "as_tool"
         return self.shape.asks == "schema"
@@ -151,6 +161,8 @@ class Verdict:
 
     def judge_unasked(self, ticket: str) -> None:
         refused = [number_of(one.ticket) for one in self.facts.decisions if one.verdict == "refuse"]
+        site, asked = self.facts.proposals[ticket].life.site, tickets_in(self.end.approvals)
+        rivals = {self.facts.proposals[one].life.site for one in asked if number_of(one) == number_of(ticket)}
         follows_refusal = self.plan.together and any(number < number_of(ticket) for number in refused)
         self.require(
             Law.NOT_ASKED,
@@ -158,6 +170,7 @@ class Verdict:
             ticket,
             (Allowance.OFFLINE, self.was_offline()),
             (Allowance.AFTER_REFUSAL, self.shape.asks == "review" and follows_refusal),
+            (Allowance.OVERTAKEN, rivals - {site} and any(self.plan.weather.cuts)),
             (Allowance.LOST, self.facts.proposals[ticket].life.died),
         )
 
@@ -172,7 +185,9 @@ class Verdict:
             granted = moment(approval["granted"]["at"]) if "granted" in approval else entry.at
             self.require(Law.LATE, not self.is_overdue(approval, granted), str(given))
         on_record = any(state_of(approval) in ("ran", "unknown", "handed") for approval in approvals)
-        self.require(Law.OFF_RECORD, on_record, f"{given} is {[state_of(approval) for approval in approvals]}")
+        states = [state_of(approval) for approval in approvals]
+        is_held = self.failed and self.shape.guard == "none" and states == ["open"] and "failure" not in approvals[0]
+        self.require(Law.OFF_RECORD, on_record, f"{given} is {states}", (Allowance.HELD, is_held))
 
     def is_barred(self, arguments: Json) -> bool:
         if not isinstance(arguments["euros"], int):

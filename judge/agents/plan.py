@@ -88,7 +88,9 @@ def draw(seed: int) -> Plan:
     count = rng.choice((1, 2, 2, 3))
     calls = tuple(Call(rng.choice((20, 90, 900)), rng.choice(verdicts), rng.choice(deaths)) for _ in range(count))
     rounds = draw_rounds(rng, shape, count)
-    reuses_ids = rng.random() < 0.4 and shape.framework != "agents"  # that SDK rejects an id that a run has used
+    # The Agents SDK rejects a call whose id a run has used, and the ToolNode of JavaScript skips it.
+    takes_used_ids = shape.framework != "agents" and (shape.language, shape.layout) != ("javascript", "node")
+    reuses_ids = rng.random() < 0.4 and takes_used_ids
     return Plan(seed, shape, calls, rng.random() < 0.7, reuses_ids, rounds, draw_weather(seed // BATCH))
 
 

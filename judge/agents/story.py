@@ -39,6 +39,7 @@ class Story:
         self.running: dict[str, Life] = {}  # by site; a dead one is started again
         self.known: dict[Life, list[Json]] = {}  # the record of which a program was last told
         self.told = 0.0
+        self.listed: tuple[list[str], list[str]] = [], []  # the reasons and the calls on the waiting list
         self.decided: set[tuple[str, ...]] = set()
 
     def request(self, site: str, method: str, path: str, body: Json | None = None, *codes: str) -> Json:
@@ -197,11 +198,18 @@ class Story:
         if "takeover" in self.facts.steps:
             self.mark_takeover("back_by", "until")
 
-    def end(self, waiting: list[Json]) -> End:
-        """What the core has. `waiting` is its waiting list."""
-        listed = next((one for one in waiting if one["id"] == self.session), {})
+    def watch(self, waiting: list[Json]) -> None:
+        """Reads the core's waiting list. A change of the session's entry is news."""
+        entry = next((one for one in waiting if one["id"] == self.session), {})
+        listed = entry.get("reasons", []), [approval["call"] for approval in entry.get("approvals", [])]
+        if listed != self.listed:
+            self.listed = listed
+            self.facts.note(f"the waiting list has {listed}")
+
+    def end(self) -> End:
+        """What the core has."""
         messages = self.request("C", "GET", "/messages?limit=1000").get("messages", [])
-        return End(self.record("C"), listed.get("reasons", []), messages, time.time())
+        return End(self.record("C"), self.listed[0], messages, time.time())
 
     def close(self) -> None:
         for life in self.running.values():
