@@ -319,6 +319,7 @@ export class Conversation {
     const tool = await this.#claim();
     if (tool.status === "done" || !this.#mine(tool) || !tool.claim.id) return;
     await this.#post(`/tools/${tool.key}/complete`, { claim: tool.claim.id, result: failed ? "failed" : "handled", failed });
+    if (this.#settings.resumes) this.#settled.pop(); // the next step looks for approvals that have ended during the turn
   }
 
   async #tell(signal) {

@@ -141,6 +141,21 @@ for (const edge of [0, 1]) {
   });
 }
 
+test("a handler learns of an approval that has expired before its turn ended", async (t) => {
+  const id = crypto.randomUUID(), session = clientOf(edges[0]).session(id), stop = new AbortController(), states = [];
+  async function handler({ approvals }) {
+    if (approvals.length) return void states.push(approvals[0].outcome.state);
+    await session.askApproval("order", { question: "Order?", within: 1 });
+    await until(async () => (await session.approvals())[0].outcome);
+  }
+  const serving = serve(clientOf(edges[0]), handler, { label: `test=${id}`, resumes: true, signal: stop.signal });
+  t.after(() => { stop.abort(); return serving; });
+  await session.open({ labels: { test: id } });
+  await session.append({ role: "user", content: "Order it." });
+  await until(() => states.length);
+  assert.deepEqual(states, ["expired"]);
+});
+
 test("bad options are refused", async () => {
   await assert.rejects(serve(clientOf(edges[0]), () => {}, { concurrency: 0 }), /concurrency/);
   await assert.rejects(serve(clientOf(edges[0]), () => {}, { space: "no space" }), { code: "bad_name" });

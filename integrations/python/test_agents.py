@@ -123,12 +123,12 @@ def listed(name: str, site: int = 0) -> list[str]:
 
 
 @contextmanager
-def served(name: str, *handlers: Any) -> Iterator[None]:
+def served(name: str, *handlers: Any, **more: Any) -> Iterator[None]:
     """Opens a session, and serves it with one handler for each site."""
     CLIENTS[0].session(name).open(labels={"test": name})
     stop = threading.Event()
     with ThreadPoolExecutor() as pool:
-        options = {"stop": stop, "label": f"test={name}"}
+        options = {"stop": stop, "label": f"test={name}", **more}
         agents = [pool.submit(CLIENTS[n].serve, one, name=f"agent-{n}", **options) for n, one in enumerate(handlers)]
         try:
             yield

@@ -357,3 +357,18 @@ def test_a_paid_call_of_an_agent_as_a_tool_is_not_dropped_with_a_later_one(name:
     with served(name, GraphHandler(graph())):  # after a restart, only the checkpoints tell of the first answer
         bank.chat.decide(bank.chat.approvals()[1]["call"], "refuse")
         assert (bank.outcomes(), bank.paid) == ({5: ("handed", 5), 900: ("refused", None)}, [5])
+
+
+def test_a_handler_learns_of_an_approval_that_has_expired_before_its_turn_ended(name: str) -> None:
+    chat, states = CLIENTS[0].session(name), []
+
+    def handler(turn: Any) -> None:
+        if turn.approvals:
+            return states.append(turn.approvals[0]["outcome"]["state"])
+        chat.ask_approval("order", question="Order?", within=0.001)
+        until(lambda: "outcome" in chat.approvals()[0])
+
+    with served(name, handler, resumes=True):
+        chat.append({"role": "user", "content": "Order it."})
+        until(lambda: states)
+    assert states == ["expired"]

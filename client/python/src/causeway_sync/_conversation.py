@@ -317,6 +317,8 @@ class Conversation:
         tool = await self.claim()
         if tool["status"] != "done" and self.mine(tool) and holder(tool)[1]:
             await self.session.complete(tool, "failed" if failed else "handled", failed=failed)
+            if self.settings.resumes:  # the next step looks for approvals that have ended during the turn
+                self.settled.discard((self.progress.question, self.progress.retry))
 
     async def tell(self, **signal: Any) -> None:
         await self.session._run(say(self.session._calls, {"stream": answer_id(self.progress.question), **signal}))
