@@ -49,12 +49,13 @@ export const toolClaims = (saver, { tools, approve = [], within, offline } = {})
     if (toolCall?.type !== "tool_call") throw new TypeError(`give the wrapped tool ${tool.name} to a ToolNode`);
     return admit({ toolCall, tool, state: runtime.state, runtime }, (request) => request.tool.invoke(request.toolCall, runtime), true);
   });
-  return { name: "ToolClaims", wrapToolCall: (request, run) => admit(request, run, false), wrapTools: (some) => some.map(wrapTool) };
+  const isNested = ({ runtime }) => Boolean(runtime.configurable?.checkpoint_ns?.includes("|")); // so it may run in a tool of an outer agent
+  return { name: "ToolClaims", wrapToolCall: (request, run) => admit(request, run, isNested(request)), wrapTools: (some) => some.map(wrapTool) };
 };
 
 /**
  * @param {any} inside of the saver @param {Call} call @param {(request: any) => Promise<any>} run
- * @param {boolean} pausesInPlaceOfErrors a ToolNode gives any error to the model, which would use up an approval
+ * @param {boolean} pausesInPlaceOfErrors a ToolNode, also that of an outer agent, gives any error to the model, which would use up an approval
  */
 async function pass(inside, call, run, pausesInPlaceOfErrors) {
   const { id, thread, caller, request, terms } = call;

@@ -49,7 +49,7 @@ function bankOf(t, { id = crypto.randomUUID(), asks = () => true, keepApprovals 
     flat: (more) => flat(more).compile({ checkpointer }),
     agent: () => agent([gate]),
     subgraph: (more) => around(flat(more)),
-    delegate: () => createAgent({ model: new Dispatcher({}), tools: [delegate], middleware: [gate], checkpointer }),
+    delegate: (middleware = [gate]) => createAgent({ model: new Dispatcher({}), tools: [delegate], middleware, checkpointer }),
   };
   const eventually = async (read) => {
     let found;
@@ -154,18 +154,20 @@ test("the run goes on after a deadline", (t) => Promise.all([true, false].map(as
   assert.deepEqual([await bank.outcomes(), bank.paid], [["5 expired", "6 expired"], []]);
 })).then(() => {}));
 
-test("an outage does not use up an approval in a ToolNode", async (t) => {
-  const bank = bankOf(t, { approve }), sessions = Object.getPrototypeOf(bank.session);
-  await bank.ask(bank.shapes.flat(), "refund:5");
-  await bank.waiting();
-  await duringCut(bank.session, async () => {
-    const { mock } = t.mock.method(sessions, "claim");
-    await bank.decide({ 5: "approve" });
-    await until(() => mock.callCount() > 3); // the gate has given up, and serve asks again
-    assert.deepEqual(bank.paid, []);
+for (const [place, graphOf] of Object.entries({ "a ToolNode": ({ flat }) => flat(), "the tool of an agent without the gate": ({ delegate }) => delegate([]) })) {
+  test(`an outage does not use up an approval in ${place}`, async (t) => {
+    const bank = bankOf(t, { approve }), sessions = Object.getPrototypeOf(bank.session);
+    await bank.ask(graphOf(bank.shapes), "refund:5");
+    await bank.waiting();
+    await duringCut(bank.session, async () => {
+      const { mock } = t.mock.method(sessions, "claim");
+      await bank.decide({ 5: "approve" });
+      await until(() => mock.callCount() > 3); // the gate has given up, and serve asks again
+      assert.deepEqual(bank.paid, []);
+    });
+    assert.deepEqual([await bank.outcomes(), bank.paid], [["5 ran 5"], [5]]);
   });
-  assert.deepEqual([await bank.outcomes(), bank.paid], [["5 ran 5"], [5]]);
-});
+}
 
 test("staff see what a middleware lets through", async (t) => {
   const bank = bankOf(t, { approve });

@@ -142,9 +142,9 @@ for (const edge of [0, 1]) {
 }
 
 test("a handler learns of an approval that has expired before its turn ended", async (t) => {
-  const id = crypto.randomUUID(), session = clientOf(edges[0]).session(id), stop = new AbortController(), states = [];
+  const id = crypto.randomUUID(), session = clientOf(edges[0]).session(id), stop = new AbortController();
   async function handler({ approvals }) {
-    if (approvals.length) return void states.push(approvals[0].outcome.state);
+    if (approvals.length) return approvals[0].outcome.state;
     await session.askApproval("order", { question: "Order?", within: 1 });
     await until(async () => (await session.approvals())[0].outcome);
   }
@@ -152,8 +152,7 @@ test("a handler learns of an approval that has expired before its turn ended", a
   t.after(() => { stop.abort(); return serving; });
   await session.open({ labels: { test: id } });
   await session.append({ role: "user", content: "Order it." });
-  await until(() => states.length);
-  assert.deepEqual(states, ["expired"]);
+  await until(async () => (await session.messages()).messages.at(-1).content === "expired");
 });
 
 test("bad options are refused", async () => {

@@ -360,15 +360,14 @@ def test_a_paid_call_of_an_agent_as_a_tool_is_not_dropped_with_a_later_one(name:
 
 
 def test_a_handler_learns_of_an_approval_that_has_expired_before_its_turn_ended(name: str) -> None:
-    chat, states = CLIENTS[0].session(name), []
+    bank = Bank(name)
 
-    def handler(turn: Any) -> None:
+    def handler(turn: Any) -> str | None:
         if turn.approvals:
-            return states.append(turn.approvals[0]["outcome"]["state"])
-        chat.ask_approval("order", question="Order?", within=0.001)
-        until(lambda: "outcome" in chat.approvals()[0])
+            return turn.approvals[0]["outcome"]["state"]
+        bank.chat.ask_approval("order", question="Order?", within=0.001)
+        until(lambda: "outcome" in bank.chat.approvals()[0])
 
     with served(name, handler, resumes=True):
-        chat.append({"role": "user", "content": "Order it."})
-        until(lambda: states)
-    assert states == ["expired"]
+        bank.chat.append({"id": "q", "role": "user", "content": "Order it."})
+        assert bank.answer() == "expired"
