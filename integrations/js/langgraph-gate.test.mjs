@@ -169,6 +169,31 @@ for (const [place, graphOf] of Object.entries({ "a ToolNode": ({ flat }) => flat
   });
 }
 
+test("an outage does not use up the review of all calls", async (t) => {
+  const bank = bankOf(t), sessions = Object.getPrototypeOf(bank.session);
+  await bank.ask(bank.shapes.flat({ review: () => void interrupt("All?") }), "refund:5 refund:6");
+  const [{ call }] = await bank.waiting();
+  await duringCut(bank.session, async () => {
+    const { mock } = t.mock.method(sessions, "claim");
+    await bank.session.decide(call, "approve");
+    await until(() => mock.callCount() > 6); // the gate has given up, and serve asks again
+  });
+  assert.deepEqual([await bank.answer(), await bank.outcomes()], ["done: paid 5 paid 6", ["handed"]]);
+});
+
+test("a run whose approval has expired is answered, although its agent died after the tools", async (t) => {
+  const bank = bankOf(t, { approve, within: 1 }), graph = bank.shapes.flat();
+  await bank.session.open({ labels: { test: bank.id } });
+  await graph.invoke({ messages: [{ role: "user", content: "refund:5" }] }, bank.config);
+  await bank.outcomes();
+  const { mock } = t.mock.method(graph.checkpointer, "put", () => Promise.reject(new Error("died")));
+  await assert.rejects(graph.invoke(null, bank.config));
+  mock.restore();
+  await bank.session.append({ id: "q", role: "user", content: "stock:1" });
+  bank.start(bank.shapes.flat());
+  assert.match(await bank.answer(), /in stock/);
+});
+
 test("staff see what a middleware lets through", async (t) => {
   const bank = bankOf(t, { approve });
   await bank.ask(bank.agent([cap, bank.gate]), "refund:900");

@@ -189,6 +189,19 @@ def test_the_run_goes_on_after_a_deadline(name: str, keeps: bool, approves_one: 
         assert (bank.outcomes(), bank.paid) == ({5: ("expired", None), 6: ("expired", None)}, [])
 
 
+def test_a_run_past_its_deadline_is_answered_although_its_agent_died_after_the_tools(name: str, monkeypatch) -> None:
+    bank = Bank(name, approve=["refund"], within=0.001)
+    graph = bank.graph("flat")
+    bank.chat.open(labels={"test": name})
+    graph.invoke({"messages": ["refund:5"]}, thread(name))
+    assert bank.outcomes() == {5: ("expired", None)}
+    with monkeypatch.context() as patch, pytest.raises(ZeroDivisionError):
+        patch.setattr(bank.saver, "put", lambda *_: 1 / 0)
+        graph.invoke(None, thread(name), durability="sync")
+    with bank.asked(graph, "stock:1"):
+        assert "in stock" in bank.answer()
+
+
 @wrap_tool_call
 def cap(request: Any, run: Any) -> Any:
     call = request.tool_call

@@ -25,6 +25,7 @@ import { hasList, messagesOf, paused, upTo } from "./pauses.js";
 export async function closings(reader, asks, claimed) {
   const [head] = reader.thread.heads(""), earlier = upTo(reader, head), ended = await hasEnded(reader, head);
   const pending = (await Promise.all(paused(reader).map((entry) => requestsOf(reader, entry)))).flat().map(({ ask }) => ask.key);
+  const awaitsClaim = !pending.length && reader.thread.archive.interrupts(head).length > 0; // the gate has paused without a question
   /** @type {Closing[]} */
   const found = [];
   for (const { ask, approval } of asks.filter((one) => !one.approval.outcome && !pending.includes(one.ask.key))) {
@@ -32,7 +33,7 @@ export async function closings(reader, asks, claimed) {
     const given = approval.decision ? undefined : givenFor({ ask, approval }, said, answered?.args);
     const state = stateOf({ ask, approval }, given, claimed.get(ask) ?? (said.length && ask.form !== "gate" ? "handed" : "dropped"));
     const goesOn = !ended && (head.id === ask.checkpoint || later.includes(head));
-    if (goesOn && ask.toolCall && !answered && state !== "ran") { // the call may still run
+    if (goesOn && (ask.toolCall || awaitsClaim) && !answered && state !== "ran") { // the call may still run
       found.push({ approval, given: given ?? (said.length ? { verdict: "approve" } : undefined) });
       continue;
     }

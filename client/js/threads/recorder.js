@@ -1,5 +1,6 @@
 // Keeps the approvals of a session in step with its thread; see asks.js, outcomes.js and resumes.js.
 
+import { INTERRUPT } from "@langchain/langgraph-checkpoint";
 import { approvalsOf, record } from "../approvals.js";
 import { readState } from "../gate.js";
 import { contradicts } from "./answers.js";
@@ -34,7 +35,7 @@ export class Recorder {
   /** All approvals of the session, if an unfinished run is at an interrupt or has passed one. */
   async readIfAsked() {
     const { thread } = this.#link;
-    if (!thread.heads("").some((head) => head.decided || thread.archive.interrupts(head).length)) return [];
+    if (!thread.heads("").some((head) => head.decided || thread.archive.written(head, INTERRUPT).length)) return [];
     return await approvalsOf(await this.#link.opened()) ?? [];
   }
 

@@ -10,6 +10,7 @@ from .._approvals import Approval, State
 from .._core import Steps
 from .._errors import Problem, StaleResume
 from . import answers, asks, outcomes, resumes
+from .archive import INTERRUPT
 from .asks import Ask
 from .link import Link
 from .pauses import paused
@@ -65,7 +66,7 @@ class Recorder:
     def read_if_asked(self) -> Steps[list[Approval]]:
         """All approvals of the session, if an unfinished run is at an interrupt or has passed one."""
         thread = self.link.thread
-        if not any(head.get("decided") or thread.archive.interrupts(head) for head in thread.heads("")):
+        if not any(head.get("decided") or thread.archive.written(head, INTERRUPT) for head in thread.heads("")):
             return []
         return (yield from _approvals.read((yield from self.link.home.locate()), open=False))
 
