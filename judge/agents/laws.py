@@ -44,6 +44,7 @@ class Allowance(StrEnum):
     OFFLINE = "not asked: a tool with its own interrupt got no claim in a cut, and the model was told"
     AFTER_REFUSAL = "not asked: a review node had asked about an earlier call, which was refused"
     OVERTAKEN = "not asked: two sites went on in a cut, and the other one's call counts"
+    TAKEN_OVER = "not asked: staff took over, which stops a run"
     AGAIN = "proposed again: a program died, or two sites answered"
     OLDER_RUN = "proposed again: a paused run of the Agents SDK does not see the run that the customer began later"
     STAFF_ANSWERED = "no answer: staff have replied"
@@ -171,6 +172,7 @@ class Verdict:
             (Allowance.OFFLINE, self.was_offline()),
             (Allowance.AFTER_REFUSAL, self.shape.asks == "review" and follows_refusal),
             (Allowance.OVERTAKEN, rivals - {site} and any(self.plan.weather.cuts)),
+            (Allowance.TAKEN_OVER, "takeover" in self.facts.steps and self.shape.served),
             (Allowance.LOST, self.facts.proposals[ticket].life.died),
         )
 
