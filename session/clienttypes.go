@@ -65,7 +65,7 @@ import (
 //	func (a *Approval) ExpiresAt() time.Time
 //	    ExpiresAt returns when the approval will close by itself, or the zero time.
 //	    A granted call may be running, so its approval waits for the executor's
-//	    outcome.
+//	    outcome. A refusal stays a refusal, whenever its program learns of it.
 //
 //	func (a *Approval) Expiry() session.RecordApproval
 //	    Expiry returns the action that stores the outcome of an approval whose time

@@ -48,7 +48,7 @@ func runFeed(ctx context.Context, args []string, std streams) error {
 		if err != nil || address.Scheme != "http" && address.Scheme != "https" || address.Host == "" || strings.Contains(*console, "#") {
 			return usagef("feed: --waiting is %q, want the address at which staff open the console, such as https://core.example/console", *console)
 		}
-		if !given(fs, "name") { // the position of a feed of notices passes changes that a receiver of all changes must get
+		if !given(fs, "name") {
 			return usagef("feed: --waiting goes with a --name that no other feed has")
 		}
 	}

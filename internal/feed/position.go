@@ -34,12 +34,15 @@ type position struct {
 	Awaited   []*awaited              `json:"awaited,omitempty"`
 	Receiver  string                  `json:"receiver,omitempty"`
 	Announced map[string]announcement `json:"announced,omitempty"`
+	Notices   bool                    `json:"notices,omitempty"` // the feed has a [Feed.Console]
 }
 
 // positionSessionName returns the space and the name of the session that holds the feed's position.
 func (f *Feed) positionSessionName() (space, name string) {
 	return changefeed.ID{Name: f.Name, AllSpaces: f.shared}.PositionIn(f.Space)
 }
+
+var withOrWithout = map[bool]string{true: "with", false: "without"}
 
 // loadPosition reads the feed's stored position. It opens the position's session if there is none.
 func (f *Feed) loadPosition(ctx context.Context) error {
@@ -53,6 +56,10 @@ func (f *Feed) loadPosition(ctx context.Context) error {
 		if err := f.openPositionSession(ctx, &at); err != nil {
 			return fmt.Errorf("begin the feed: %w", err)
 		}
+	}
+	// A receiver of notices must get no conversation, and a receiver of all changes must miss none.
+	if at.Context.Notices != (f.Console != "") {
+		return fmt.Errorf("the feed %q was begun %s --waiting; keep that, or give this feed another name", f.Name, withOrWithout[at.Context.Notices])
 	}
 	if err := f.identifyReceiver(&at); err != nil {
 		return err
@@ -88,17 +95,17 @@ func (f *Feed) firstPosition(ctx context.Context) (position, error) {
 			return position{}, err
 		}
 		if found && own.Labels["kind"] == changefeed.Kind && own.Context.Since != "" {
-			return position{Since: own.Context.Since, Awaited: withoutNames(own.Context.Awaited), Announced: own.Context.Announced}, nil
+			return position{Since: own.Context.Since, Awaited: withoutNames(own.Context.Awaited), Announced: own.Context.Announced, Notices: own.Context.Notices}, nil
 		}
 	}
 	if f.late {
-		return position{}, nil
+		return position{Notices: f.Console != ""}, nil
 	}
 	var page struct {
 		Held string `json:"held"`
 	}
 	err := f.call(ctx, client.Call{Method: http.MethodGet, Path: client.Path(f.Space, "", "/changes?limit=1&missing=mark&held=true")}, &page)
-	return position{Began: page.Held}, err
+	return position{Began: page.Held, Notices: f.Console != ""}, err
 }
 
 // readSession reads a session into doc, and reports whether it exists.

@@ -3,8 +3,10 @@ package feed_test
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
+	"github.com/causeway-sync/causeway/internal/feed"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 )
 
@@ -53,4 +55,16 @@ func TestNoticesFollowTheWaitingList(t *testing.T) {
 		return code == "session_expired"
 	})
 	expect("bob", "false []")
+}
+
+func TestFeedKeepsToChangesOrToNotices(t *testing.T) {
+	t.Parallel()
+	api, _ := conversation(t)
+	hook := newChain(t, e2etest.NewCluster(t, 0).CoreURL).hook
+	delivers(t, api, sinkAt(t, hook, feed.Options{}))
+	f := feedOf(api, sinkAt(t, hook, feed.Options{}))
+	f.Console = "https://desk.example/console/"
+	if _, err := finish(t, f); err == nil || !strings.Contains(err.Error(), "begun without --waiting") {
+		t.Errorf("the feed of notices ends with %v", err)
+	}
 }

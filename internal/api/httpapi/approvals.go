@@ -80,7 +80,7 @@ func (a *api) listApprovals(w http.ResponseWriter, r *http.Request, space, id st
 	}
 	page, err := a.svc.Approvals(r.Context(), space, id, query)
 	if err != nil {
-		return err
+		return badPage(err)
 	}
 	return exchange.Reply(w, http.StatusOK, &page)
 }

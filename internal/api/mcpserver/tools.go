@@ -70,6 +70,7 @@ type (
 		Again     bool   `json:"again,omitempty" jsonschema:"it was claimed under your name before, and may have been done; find that out before you do it or call complete_tool"`
 		Status    string `json:"status" jsonschema:"claimed or done; waiting, refused or ended if an approval keeps you from doing it"`
 		Claim     string `json:"claim,omitempty" jsonschema:"for complete_tool"`
+		Why       string `json:"why,omitempty" jsonschema:"if staff have refused, with their reason"`
 		Arguments any    `json:"arguments,omitempty" jsonschema:"what staff have approved; do it only with these"`
 		Result    any    `json:"result,omitempty" jsonschema:"what came of it, if it is done"`
 	}
@@ -211,7 +212,11 @@ func (n *node) claim(ctx context.Context, _ *mcp.CallToolRequest, in claimIn) (*
 	call := client.Call{Method: http.MethodPost, Path: in.path("/tools/-/claim"), Replayed: &again}
 	err := n.opening(ctx, in.where, func() error { return n.send(ctx, call, body, &t) })
 	if p, ok := errors.AsType[*client.Problem](err); ok && claimStatuses[p.Code] != "" {
-		return nil, claimOut{Status: claimStatuses[p.Code]}, nil
+		out := claimOut{Status: claimStatuses[p.Code]}
+		if p.Code == "approval_refused" {
+			out.Why = p.Detail
+		}
+		return nil, out, nil
 	}
 	// Models at two sites may well choose the same name, so only the first claim under a name gets the task.
 	open := err == nil && t.Status == "claimed"

@@ -225,6 +225,9 @@ func (rec *Record) Require(name session.ApprovalName) (*Approval, error) {
 	a, err := rec.Find(name.Call, name.Message)
 	if a == nil && err == nil {
 		err = fmt.Errorf("call %.140q: %w", name.Call, session.ErrNoApproval)
+		if name.Message != "" {
+			err = fmt.Errorf("in message %.140q, %w", name.Message, err)
+		}
 	}
 	return a, err
 }

@@ -43,9 +43,9 @@ func (a *Approval) isPastDeadline(now time.Time) bool {
 }
 
 // ExpiresAt returns when the approval will close by itself, or the zero time. A granted call may be running, so its
-// approval waits for the executor's outcome.
+// approval waits for the executor's outcome. A refusal stays a refusal, whenever its program learns of it.
 func (a *Approval) ExpiresAt() time.Time {
-	if a.Outcome != nil || a.Granted != nil {
+	if a.Outcome != nil || a.Granted != nil || a.IsRefused() {
 		return time.Time{}
 	}
 	return a.Deadline

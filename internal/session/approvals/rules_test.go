@@ -134,14 +134,54 @@ func TestOneApprovalCoversOneKey(t *testing.T) {
 	t.Parallel()
 	a, _ := ordering(t, step(session.StepApprove, "c", ""))
 	claims := claimsOf(proposed)
-	for _, kind := range []string{"by id", "by message"} { // the second claim repeats the first
+	for _, kind := range []string{"by id", "by message", "of MCP"} { // the later claims repeat the first
 		if err := tryClaim(a, claims[kind]); err != nil {
 			t.Fatal(err)
 		}
 	}
-	for _, kind := range []string{"by arguments", "of an adapter", "of MCP"} {
+	for _, kind := range []string{"by arguments", "of an adapter"} {
 		if err := tryClaim(a, claims[kind]); !errors.Is(err, session.ErrToolClaimed) {
 			t.Errorf("claim %s: %v", kind, err)
+		}
+	}
+}
+
+func TestTaskOfMCPFinishesItsCall(t *testing.T) {
+	t.Parallel()
+	a, _ := ordering(t)
+	wantRefusal(a, step(session.StepChange, "c", "200"), session.ErrInvalid)
+	a.Do("s", step(session.StepChange, "c", changed))
+	claim := claimsOf("")["of MCP"]
+	claim.By = "model"
+	a.Do("s", session.CompleteTool{Claim: a.Do("s", claim).Ops[0].Dot, Result: []byte(`"Ordered."`)})
+	wantRecord(a, "m/c"+proposed+" closed change"+changed+"@a! ran"+changed)
+	if err := tryClaim(a, session.ClaimTool{Call: "c"}); !errors.Is(err, session.ErrToolDone) || offered(a, time.Time{}) != "" {
+		t.Errorf("a further claim gets %v, and the model view has %q", err, offered(a, time.Time{}))
+	}
+}
+
+func TestOnlyAnUnusedConsentOrNoDecisionExpires(t *testing.T) {
+	t.Parallel()
+	approve := step(session.StepApprove, "c", "")
+	for name, c := range map[string]struct {
+		steps []session.Action
+		want  string
+	}{
+		"waiting":  {nil, "closed expired"},
+		"approved": {[]session.Action{approve}, "closed approve@a! expired"},
+		"refused":  {[]session.Action{step(session.StepRefuse, "c", "")}, "decided refuse@a!"},
+		"granted":  {[]session.Action{approve, session.ClaimTool{Call: "c", By: "worker"}}, "decided approve@a!"},
+	} {
+		a, _, _ := enginetest.Indexed(t)
+		ask := step(session.StepAsk, "c", "")
+		ask.Within = time.Hour
+		for _, do := range append([]session.Action{session.OpenSession{}, session.Append{Messages: []session.Draft{calling("m", "c")}}, ask}, c.steps...) {
+			a.Do("s", do)
+		}
+		late := time.UnixMilli(int64(a.Wall)).Add(2 * time.Hour)
+		page, err := approvals.List(a.Tx, enginetest.Space, "s", approvals.Query{Now: late})
+		if got := describe(page.Approvals); err != nil || got != "m/c "+c.want || strings.HasPrefix(offered(a, late), "open") {
+			t.Errorf("%s: the record has %s, %v, and the model view %s", name, got, err, offered(a, late))
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package author
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/json"
 	"errors"
@@ -8,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/format/large"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/approvals"
 	"github.com/causeway-sync/causeway/internal/session/build"
@@ -145,13 +147,18 @@ func (w *author) decideApproval(rec *approvals.Record, a *approvals.Approval, do
 		return nil, nil
 	}
 	if d := a.Decision; d != nil {
-		return nil, fmt.Errorf("call %.140q has the verdict %s by %q: %w", do.Call, d.Verdict, d.By, session.ErrDecided)
+		return nil, fmt.Errorf("call %.140q has the verdict %s by %q at %s: %w", do.Call, d.Verdict, cmp.Or(d.By, "nobody named"), d.Node, session.ErrDecided)
 	}
 	if a.Outcome != nil {
 		return nil, fmt.Errorf("call %.140q is closed as %s: %w", do.Call, a.Outcome.State, session.ErrDecided)
 	}
 	if state, _ := w.Head.Life.Shown(); state == session.Ended {
 		return nil, session.ErrSessionEnded
+	}
+	// A large value may stand for an object, and is a string here.
+	isObject := func(arguments []byte) bool { return bytes.HasPrefix(bytes.TrimSpace(arguments), []byte("{")) }
+	if a.Tool != "" && details.Arguments != nil && isObject(a.Arguments) && !isObject(details.Arguments) && !large.Marked(details.Arguments) {
+		return nil, fmt.Errorf("arguments must be an object, as the proposed ones are: %w", session.ErrInvalid)
 	}
 	return stepBodies(do, session.Claim{Key: session.ApprovalKey(a.Message, a.Call), Over: rec.LastClaim(a)}), nil
 }
@@ -177,6 +184,22 @@ func (w *author) closeApproval(rec *approvals.Record, a *approvals.Approval, do 
 	}
 	label, err := w.patchLabels(waiting.Approval.Removal())
 	return append(bodies, label...), err
+}
+
+// closeTaskApproval returns the outcome of the approval under which a task of the MCP server was granted, if there is one.
+// A model that has done a task has no other way to say so.
+func (w *author) closeTaskApproval(key string) ([]session.Body, error) {
+	rec := approvals.RecordOf(w.source(), w.now)
+	for a, err := range rec.Open() {
+		if err != nil {
+			return nil, err
+		}
+		if a.GrantedKey() == key {
+			details := session.MustEncode(approvals.Details{Arguments: a.DecidedArguments()})
+			return w.closeApproval(rec, a, session.RecordApproval{Step: session.StepRan, Call: a.Call, Details: details})
+		}
+	}
+	return nil, nil
 }
 
 // noteBodies returns the ops of a grant or a failure, or nil if the approval does not take the note.

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/conflict"
+	"github.com/causeway-sync/causeway/internal/format/large"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/approvals"
@@ -24,6 +25,9 @@ type ToolError struct {
 }
 
 func (e *ToolError) Error() string {
+	if a := e.Approval; a != nil && a.IsRefused() && a.Decision.Reason != nil {
+		return fmt.Sprintf("call %.140q, with the reason %.500s: %v", a.Call, large.Blank(a.Decision.Reason), e.Err)
+	}
 	if e.Approval != nil {
 		return fmt.Sprintf("call %.140q: %v", e.Approval.Call, e.Err)
 	}
@@ -87,6 +91,11 @@ func ToolOf(r session.Reader, space, sessionID string, do session.ClaimTool) (To
 
 // ToolOfCall is [ToolOf] for a caller that has the head.
 func ToolOfCall(r session.Reader, space, sessionID string, m *session.Head, do session.ClaimTool) (Tool, error) {
+	if task := do.Task(); task != "" { // a task that is the id of a call shares the claims of that call
+		if t, err := ToolOfCall(r, space, sessionID, m, session.ClaimTool{Call: task}); !errors.Is(err, session.ErrNoCall) {
+			return t, err
+		}
+	}
 	if do.Tool != "" {
 		key, err := session.ArgumentsKey(do.Tool, do.Arguments)
 		if err != nil {

@@ -16,7 +16,7 @@ const outcomes = {
   unknown: "It was begun, and nobody knows how it ended",
   handed: "The decision was handed to the program",
   refused: "It was not run",
-  dropped: "It was dropped",
+  dropped: "It was dropped, and did not run",
   expired: "Its time ran out, so it was not run",
 };
 
@@ -104,7 +104,8 @@ export class Approvals {
 
   /** Says why the agent cannot carry out the decision, and lets staff give the call up. @param {Place} place @param {string} title @param {Approval} approval */
   #drawFailure(place, title, approval) {
-    const { failure, outcome, call, message, tool = "the question" } = approval;
+    const { failure, outcome, call, message, tool = "the question" } = approval,
+      confirm = `Drop ${tool} in “${title}”${repeatArguments(approval.decision?.arguments ?? approval.arguments)}? It will not run.`;
     if (!failure || outcome) return undefined;
     const { client, outbox } = this.#app,
       path = `/v1/${pathOf(place)}/tools/${encodeURIComponent(call)}/outcome`,
@@ -119,7 +120,7 @@ export class Approvals {
       { key: "failure", className: "card warn" },
       h("p", {}, h("b", {}, "The agent cannot carry this out. "), failure.reason),
       this.#app.rights(place.space, place.id).reply &&
-        this.#app.button("Drop …", drop, { key: `drop ${pathOf(place)}${nameOf(approval)}`, confirm: `Drop ${tool} in “${title}”? It will not run.` }),
+        this.#app.button("Drop …", drop, { key: `drop ${pathOf(place)}${nameOf(approval)}`, confirm }),
     );
   }
 

@@ -130,13 +130,24 @@ function drawPiece(piece, message, results, talk) {
 export const words = (text, byAgent) =>
   byAgent ? h("div", { className: "words markdown", markdown: text }) : h("p", { className: "words" }, plain(text));
 
+const endings = { unknown: "outcome unknown", handed: "handed to the program", refused: "refused", dropped: "not run", expired: "not run" };
+
+/** A result may only say that its call was not run. So the record tells the state of a call with an approval, unless the call ran. */
+function approvedCallState({ status, decision, granted, failure, outcome }, result) {
+  if (outcome) return outcome.state !== "ran" && decision?.verdict === "refuse" && !granted ? "refused" : endings[outcome.state];
+  if (decision?.verdict === "refuse") return "refused";
+  if (failure) return "cannot be run";
+  if (status === "waiting" && !result) return "waits for a decision";
+  if (!granted) return "waits for the agent";
+  return result ? undefined : "has been taken by an agent";
+}
+
 function drawCall({ id, name, text = "{}" }, message, result, { calls, start, approvals }) {
   const open = calls.find((one) => one.id === id && one.message === message);
   let state = result?.failed ? "failed" : "done";
   if (open && !result) state = open.status === "claimed" ? `${open.by} runs it` : "waits for somebody to run it";
   const approval = approvals.find((one) => one.call === id && one.message === message);
-  if (!result && approval?.status === "waiting") state = "waits for a decision";
-  if (approval?.decision?.verdict === "refuse" && approval.outcome?.state !== "ran") state = "refused";
+  if (approval) state = approvedCallState(approval, result) ?? state;
   return h(
     "details",
     { open: Boolean(start) && [message, result?.message.id].includes(start) },

@@ -42,11 +42,17 @@ func Outcome(b []byte) (session.RecordApproval, error) {
 	return do, err
 }
 
+// maxFailureBytes bounds the reason of a failure, as JSON. Staff read that reason in a list.
+const maxFailureBytes = 4096
+
 // Failure reads why the decision of an approval cannot be carried out.
 func Failure(b []byte) (session.RecordApproval, error) {
 	do, details, err := approvalStep(b, "reason")
 	if err == nil && len(details.Reason) <= len(`""`) {
 		err = problem.New("invalid_body", "reason is missing; say what has to be changed").At("reason")
+	}
+	if n := len(details.Reason); n > maxFailureBytes {
+		err = &session.LimitError{Err: session.ErrTooBig, What: "reason", Got: n, Max: maxFailureBytes}
 	}
 	do.Step = session.StepFailure
 	return do, err
