@@ -73,12 +73,7 @@ MISTAKES = [
     Mistake(
         Excuse.OVERWRITTEN, "chat 0: 0A append, 0A edit", show(0, "copy"), "shown after overwrite: message in copy"
     ),
-    Mistake(
-        Excuse.EXPIRED,
-        "chat 0: 0A append, 0A expire, 0A append, 0A clear",
-        show(2, "space changes"),
-        CLEARED + "space changes",
-    ),
+    Mistake(Excuse.EXPIRED, "chat 0: 0A append, 2A expire", show(0, "export"), "shown after expire: message in export"),
     Mistake(
         Excuse.UNKNOWN_COPY,
         "chat 0: 0A resend 4, 1A resend 9, 1C resend 9, 1C clear",
