@@ -8,6 +8,7 @@ import { askedIn, partOf } from "./ai-sdk-approvals.js";
 import { hasResult } from "./ai-sdk-stale.js";
 import { PATIENCE, UNKNOWN, approvalsOf, isRefused } from "./approvals.js";
 import { Attempt, INVALID, NOT_APPLICABLE, RUN_FAILED, isCutShort } from "./attempt.js";
+import { misfitText } from "./changes.js";
 import { close } from "./gate.js";
 
 /** @typedef {import("./attempt.js").Passage} Passage */
@@ -70,7 +71,7 @@ async function carryOut(attempt, chat, asked, options) {
 /**
  * Has the SDK parse a call as the route would, and runs nothing. A plan without `messages` is for a call that the SDK does not run.
  * @param {Passage} passage @param {any} part @param {Options} options
- * @returns {Promise<{ failure?: string, invalid?: boolean, raw?: any, messages?: any[] }>}
+ * @returns {Promise<{ failure?: string, invalid?: string, raw?: any, messages?: any[] }>}
  */
 async function planOf(passage, part, options) {
   const { approval, arguments: decided } = passage, isChanged = approval.decision.verdict === "change";
@@ -85,11 +86,13 @@ async function planOf(passage, part, options) {
     toolApproval: () => "user-approval",
     prompt: "-",
   });
-  if (call.invalid) return { invalid: true };
+  // Staff saw the schema's output, so a second transformation of a member that they have kept is a misfit too.
+  const invalid = call.invalid ? INVALID : isChanged && misfitText(decided, undefined, call.input);
+  if (invalid) return { invalid };
   // An approval of 0.8.0 has the input from before the schema and the refinement.
-  const expected = !isChanged && isDeepStrictEqual(decided, part.approval.inputSchemaInput) ? part.input : decided;
-  if (!isDeepStrictEqual(JSON.parse(JSON.stringify(call.input)), expected)) return { failure: NOT_APPLICABLE };
-  passage.arguments = expected;
+  const expected = isDeepStrictEqual(decided, part.approval.inputSchemaInput) ? part.input : decided, input = JSON.parse(JSON.stringify(call.input));
+  if (!isChanged && !isDeepStrictEqual(input, expected)) return { failure: NOT_APPLICABLE };
+  passage.arguments = input;
   if (!tool.execute) return { raw };
   passage.tools = [tool];
   const { approvalId } = responseMessages[0].content.find(({ type }) => type === "tool-approval-request");
@@ -113,7 +116,7 @@ async function endCall(attempt, passage, plan, chat, options) {
     return;
   }
   if (passage.refusal || !plan) fields = keptOut(passage, part);
-  else if (plan.invalid) fields = failed(INVALID);
+  else if (plan.invalid) fields = failed(plan.invalid);
   else if (plan.messages) fields = await runBySdk(attempt, passage, plan.messages, shown.slice(0, at), options) ?? keptOut(passage, part);
   else fields = await attempt.enter(passage) ? keptOut(passage, part) : { state: "approval-responded", approval: { approved: true } };
   await attempt.hold({ runs: true });

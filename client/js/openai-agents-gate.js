@@ -6,6 +6,7 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import * as sdk from "@openai/agents-core";
 import { INVALID } from "./attempt.js";
+import { misfitText } from "./changes.js";
 
 /** @typedef {import("./attempt.js").Attempt} Attempt */
 
@@ -48,7 +49,7 @@ function install(tool) {
   const before = async ({ toolCall }) => {
     const passage = passageOf(toolCall);
     if (passage?.stage !== "outside") return allow();
-    const refusal = await isValid(tool, passage.arguments) ? await current.getStore().enter(passage) : INVALID;
+    const refusal = await misfitOf(tool, passage) ?? await current.getStore().enter(passage);
     return refusal ? rejectContent(refusal) : allow();
   };
   const after = async ({ toolCall }) => {
@@ -62,10 +63,13 @@ function install(tool) {
 }
 
 /**
- * Whether the SDK would call the tool's function. The SDK refuses invalid arguments after the guardrails, and reports that
- * like an error of the function. Only its entry point for runners tells the two apart.
+ * What the model gets if the SDK would not call the tool's function, or would alter a change. The SDK refuses invalid arguments
+ * after the guardrails, and reports that like an error of the function. Only its entry point for runners tells the two apart.
+ * @param {any} tool @param {import("./attempt.js").Passage} passage
  */
-async function isValid(tool, given) {
+async function misfitOf(tool, { approval, arguments: given }) {
   const { prepareFunctionToolInput } = await import("@openai/agents-core/utils/internal");
-  return prepareFunctionToolInput(tool, JSON.stringify(given))?.result.success ?? true; // nothing if the tool has its own `invoke`
+  const parsed = prepareFunctionToolInput(tool, JSON.stringify(given))?.result;
+  if (!parsed) return undefined; // the tool has its own `invoke`
+  return parsed.success ? misfitText(given, approval.arguments, parsed.value) : INVALID;
 }

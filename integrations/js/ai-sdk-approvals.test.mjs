@@ -5,7 +5,7 @@ import { convertToModelMessages, generateId, simulateReadableStream, streamText,
 import { MockLanguageModelV4 } from "ai/test";
 import { z } from "zod";
 import { chatStore } from "@causeway-sync/client/ai-sdk";
-import { OWN_VERDICTS, VERDICTS, duringCut, listed, recordOf } from "./approvals.mjs";
+import { OWN_VERDICTS, VERDICTS, changesOf, checkChange, duringCut, lenient, listed, recordOf } from "./approvals.mjs";
 import { clientOf, edges, until } from "./cluster.mjs";
 
 const usage = { inputTokens: { total: 1 }, outputTokens: { total: 1 } };
@@ -144,7 +144,21 @@ test("the route's options apply once, and staff see what would run", async () =>
 test("a change that the route would alter is not run", async () => {
   const { session, ordered, respond, go } = await paused({ route: { experimental_refineToolInput: { order: ({ mg }) => ({ mg: Math.min(mg, 500) }) } } });
   await session.decide("call_0", "change", { arguments: { mg: 900 } });
-  assert.equal(await go(), null);
+  await checkChange(session, "mg", ordered, await respond(await go()));
+});
+
+test("a change runs exactly or not at all", async () => {
+  for (const [change, expected] of changesOf("mg")) {
+    const { session, ordered, respond, go } = await paused({ more: { inputSchema: lenient("mg") } });
+    await session.decide("call_0", "change", { arguments: change });
+    await checkChange(session, expected, ordered, await respond(await go()));
+  }
+});
+
+test("a chat goes on when staff drop an approval that has failed", async () => {
+  const { session, ordered, respond, go } = await paused();
+  await session.decide("call_0", "approve");
+  assert.equal(await go({ experimental_refineToolInput: { order: () => ({ mg: 1 }) } }), null);
   assert.match((await session.approvals())[0].failure.reason, /decided arguments/);
   await session.closeApproval("call_0", "dropped");
   assert.match(await respond(await go()), /approval has ended/);

@@ -1,5 +1,7 @@
 // What the tests of approvals share.
+import assert from "node:assert/strict";
 import { beforeEach } from "node:test";
+import { z } from "zod";
 import { clientOf, edges, link, until } from "./cluster.mjs";
 
 /** Each approval of a session as one line: tool, proposed dose, verdicts, outcome, and the dose that was run. */
@@ -41,3 +43,25 @@ export const VERDICTS = /** @type {const} */ ([
 
 /** The same for a program that decides and runs a call by itself. */
 export const OWN_VERDICTS = /** @type {const} */ ([["approve", [4750], "order 4750 approve handed"], ["refuse", [], "order 4750 refuse refused"]]);
+
+/** A schema for the changes below. @param {string} amount the name of its number */
+export const lenient = (amount) => z.object({
+  [amount]: z.coerce.number().default(500), day: z.iso.date().transform((day) => new Date(day)).optional(),
+  to: z.array(z.object({ name: z.string() })).optional(),
+});
+
+/** Each change has the member that keeps it from running, or else the amount that runs. @param {string} amount @returns {[any, string | number][]} */
+export const changesOf = (amount) => [
+  [{ typo: 1 }, "typo"],
+  [{ [amount]: true }, amount],
+  [{ to: [{ name: "Ann", share: 2 }] }, "to.0.share"],
+  [{}, 500],
+  [{ [amount]: 4, day: "2027-01-09", to: [{ name: "Ann" }] }, 4],
+];
+
+/** Checks what came of such a change. @param {any} session @param {string | number} expected @param {number[]} amounts @param {string} told */
+export async function checkChange(session, expected, amounts, told) {
+  await until(async () => (await session.approvals())[0].outcome);
+  const [{ outcome }] = await session.approvals(), runs = typeof expected === "number";
+  assert.deepEqual([outcome.state, amounts, told.match(/alter \W+([\w.]+)/)?.[1]], runs ? ["ran", [expected], undefined] : ["dropped", [], expected]);
+}

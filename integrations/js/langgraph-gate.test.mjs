@@ -9,7 +9,7 @@ import { createAgent, humanInTheLoopMiddleware, tool } from "langchain";
 import { z } from "zod";
 import { CausewaySaver, graphHandler, toolClaims } from "@causeway-sync/client/langgraph";
 import { serve } from "@causeway-sync/client/serve";
-import { duringCut } from "./approvals.mjs";
+import { changesOf, checkChange, duringCut, lenient } from "./approvals.mjs";
 import { clientOf, edges, until } from "./cluster.mjs";
 
 /** Makes a call for each word like "refund:5", and repeats the results. */
@@ -31,8 +31,8 @@ class Dispatcher extends Cashier {
 }
 
 /** @param {import("node:test").TestContext} t @param {any} options */
-function bankOf(t, { id = crypto.randomUUID(), asks = () => true, keepApprovals = true, ...options } = {}) {
-  const client = clientOf(edges[0]), session = client.session(id), paid = [], errors = [], schema = z.object({ euros: z.number() });
+function bankOf(t, { id = crypto.randomUUID(), asks = () => true, keepApprovals = true, schema = /** @type {any} */ (z.object({ euros: z.number() })), ...options } = {}) {
+  const client = clientOf(edges[0]), session = client.session(id), paid = [], errors = [];
   const checkpointer = new CausewaySaver(client, { prefix: "", keepApprovals }), gate = toolClaims(checkpointer, { tools: ["refund"], ...options });
   const refund = tool(({ euros }) => (asks() && paid.push(euros) ? `paid ${euros}` : "declined"), { name: "refund", description: "", schema });
   const tools = [refund, tool(() => "in stock", { name: "stock", description: "", schema })];
@@ -127,6 +127,15 @@ for (const shape of ["flat", "agent"]) {
     await bank.ask(bank.shapes[shape](), "refund:200");
     await bank.decide({ 200: "20,50" });
     assert.deepEqual([await bank.outcomes(), bank.paid], [["200 dropped"], []]);
+  });
+
+  test(`a change runs exactly or not at all: ${shape}`, async (t) => {
+    for (const [change, expected] of changesOf("euros")) {
+      const bank = bankOf(t, { approve, schema: lenient("euros") }), stop = await bank.ask(bank.shapes[shape](), "refund:1");
+      await bank.session.decide((await bank.waiting())[0].call, "change", { arguments: change });
+      await checkChange(bank.session, expected, bank.paid, await bank.answer());
+      await stop();
+    }
   });
 }
 

@@ -7,7 +7,7 @@ import { z } from "zod";
 import { CausewaySession } from "@causeway-sync/client/openai-agents";
 import { claimableIn } from "../../client/js/approvals.js";
 import { running } from "../../client/js/serve-turn.js";
-import { OWN_VERDICTS, VERDICTS, duringCut, listed, recordOf } from "./approvals.mjs";
+import { OWN_VERDICTS, VERDICTS, changesOf, checkChange, duringCut, lenient, listed, recordOf } from "./approvals.mjs";
 import { clientOf, edges, until } from "./cluster.mjs";
 
 setTracingDisabled(true);
@@ -195,6 +195,16 @@ test("two paused runs of an agent as a tool keep their own states", async () => 
   await go([ordering(7)]); // the first run pauses again
   for (const call of ["call_7", "call_90"]) await session.decide(call, "approve");
   assert.deepEqual([await go(), await go(), ordered.sort()], ["Done.", "Done.", [6, 7, 90]]);
+});
+
+test("a change runs exactly or not at all", async () => {
+  const parameters = lenient("mg").extend({ day: z.iso.date().optional() }); // the SDK takes no transformation
+  for (const [change, expected] of changesOf("mg")) {
+    const { session, history, ordered, go } = await pausedIn("plain", [1], { parameters });
+    await session.decide("call_1", "change", { arguments: change });
+    await go();
+    await checkChange(session, expected, ordered, JSON.stringify(await history.getItems()));
+  }
 });
 
 test("a tool that fails has run, and a tripwire drops its call", async () => {

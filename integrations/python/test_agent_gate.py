@@ -1,6 +1,7 @@
 """The gate of the Agents SDK: a tool runs only as staff have decided, and the record has only what was seen."""
 
 import asyncio
+from datetime import date
 
 import pytest
 from agents import (
@@ -40,7 +41,7 @@ class Bank:
 
     def agent(self, *steps, first=False):
         @function_tool(needs_approval=True, **self.options)
-        async def refund(euros: int, note: str = "") -> str:
+        async def refund(euros: int, note: str = "", day: date | None = None, fee: float = 0) -> str:
             self.paid.append(euros)
             return await self.after() if self.after else "Paid."
 
@@ -91,11 +92,21 @@ async def test_a_call_that_the_sdk_stops_is_dropped(name, shape):
         return ToolGuardrailFunctionOutput.reject_content("No.") if is_high else ToolGuardrailFunctionOutput.allow()
 
     bank = await Bank(name, shape, tool_input_guardrails=[cap]).pause(5, 90, 900)
-    bank.decide(5, "change", {"euros": "4"})  # the SDK converts this
+    bank.decide(5, "change", {"euros": 4})
     bank.decide(90, "change", {"euros": "twenty"})
     bank.decide(900, "approve")
     assert (await bank.resume(), bank.paid, bank.states()) == ("done", [4], ["ran", "dropped", "dropped"])
     assert ["granted" in one for one in bank.chat.approvals()] == [True, False, False]
+
+
+async def test_a_change_runs_exactly_or_not_at_all(name):
+    bank = await Bank(name).pause(1, 2, 3, 4)
+    bank.decide(1, "change", {"euros": True})
+    bank.decide(2, "change", {"euros": 2, "notes": "late"})
+    bank.decide(3, "change", {"euros": "30"})
+    bank.decide(4, "change", {"euros": 40, "day": "2027-01-09", "fee": 1})
+    assert (await bank.resume(), bank.paid, bank.states()) == ("done", [40], ["dropped"] * 3 + ["ran"])
+    assert [text.split()[-1] for text in (await bank.told())[:3]] == ['"euros".', '"notes".', '"euros".']
 
 
 async def test_a_tripwire_drops_its_call_and_the_run_goes_on(name):

@@ -3,7 +3,8 @@
 import asyncio
 from collections.abc import Iterator
 from contextlib import contextmanager
-from typing import Any
+from datetime import date
+from typing import Annotated, Any
 
 import pytest
 from causeway_sync import AsyncClient, CausewayError
@@ -12,9 +13,9 @@ from langchain.agents import create_agent
 from langchain.agents.middleware import HumanInTheLoopMiddleware, wrap_tool_call
 from langchain_core.messages import AIMessage, ToolMessage
 from langgraph.graph import END, START, MessagesState, StateGraph
-from langgraph.prebuilt import ToolNode, tools_condition
+from langgraph.prebuilt import InjectedState, ToolNode, tools_condition
 from langgraph.types import Command, interrupt
-from pydantic import BaseModel
+from pydantic import BaseModel, Field
 
 from conftest import EDGES
 from test_agents import Model, await_cut, check_pairs, keeper, listed, saver, served
@@ -161,6 +162,39 @@ def test_a_change_that_the_tool_rejects_has_not_run(name: str) -> None:
     with bank.asked(bank.graph("flat"), "refund:200"):
         bank.decide({200: "20,50"})
         assert (bank.outcomes(), bank.paid) == ({200: ("dropped", None)}, [])
+
+
+class Payee(BaseModel):
+    name: str = Field(alias="fullName")
+    share: float = 1
+
+
+CHANGES = [  # each with the member that keeps it from running
+    ({"euro": 1}, "euro"),
+    ({"euros": True}, "euros"),
+    ({"euros": "4"}, "euros"),
+    ({"state": {}}, "state"),
+    ({"to": [{"fullName": "Ann", "shares": 0.5}]}, "to.0.shares"),
+    ({}, None),
+    ({"euros": 4, "day": "2027-01-09", "to": [{"fullName": "Ann", "share": 2}]}, None),
+]
+
+
+@pytest.mark.parametrize(("change", "member"), CHANGES)
+def test_a_change_runs_exactly_or_not_at_all(name: str, change: Any, member: str | None) -> None:
+    def refund(
+        state: Annotated[Any, InjectedState], euros: int = 500, day: date | None = None, to: tuple[Payee, ...] = ()
+    ) -> str:
+        """Pays."""
+        bank.paid.append(euros)
+        return "paid"
+
+    bank = Bank(name, approve=["refund"])
+    bank.refund = refund
+    with bank.asked(bank.graph("subgraph"), "refund:1"):
+        bank.chat.decide(waiting(name)[0]["call"], "change", change)
+        assert (f'alter "{member}"' if member else "done: paid") in bank.answer()
+        assert (record(name)[0][2], bank.paid) == (("dropped", []) if member else ("ran", [change.get("euros", 500)]))
 
 
 @pytest.mark.parametrize(("error", "outcome"), [(TimeoutError, ("ran", 5)), (KeyboardInterrupt, ("unknown", None))])

@@ -1,8 +1,11 @@
 // What toolClaims knows of a call at its gate, and of the call's run. It does no IO.
 
 import { isDeepStrictEqual } from "node:util";
+import { ToolMessage } from "@langchain/core/messages";
 import { ToolInputParsingException } from "@langchain/core/tools";
+import { interopSafeParseAsync, isInteropZodSchema } from "@langchain/core/utils/types";
 import { allowedArguments, isRefused } from "../approvals.js";
+import { misfitText } from "../changes.js";
 import { asJson } from "./asks.js";
 import { messagesIn } from "./pauses.js";
 
@@ -67,19 +70,31 @@ export class Call {
 /** The tool with another invoke. @param {any} tool @param {(input: any, config: any) => Promise<any>} invoke */
 export const withInvoke = (tool, invoke) => Object.create(tool, { invoke: { value: invoke } });
 
+/** The result of a changed call that the tool would not get as it was decided. The tool rejects invalid arguments by itself. */
+async function misfitOf({ schema }, decided, proposed) {
+  if (isDeepStrictEqual(decided, proposed) || !isInteropZodSchema(schema)) return undefined;
+  const parsed = await interopSafeParseAsync(schema, structuredClone(decided));
+  return parsed.success ? misfitText(decided, proposed, parsed.data) : undefined;
+}
+
 /** Sees whether the tool of a granted call is entered, and keeps it from starting with other arguments. */
 export class Watch {
   /** @type {"unseen" | "altered" | "invalid" | "entered"} */
   state = "unseen";
 
   /** @param {Call} call @param {import("../gate.js").Ruling} ruling */
-  constructor({ request, approval }, { tool: granted }) {
+  constructor({ request, approval, asks }, { tool: granted }) {
     const isDecided = approval && (approval.decision || !isDeepStrictEqual(granted.arguments, approval.arguments));
     const decided = isDecided ? granted.arguments : undefined, { tool, toolCall } = request;
     const differs = (args) => decided !== undefined && !isDeepStrictEqual(asJson(args), decided);
     const invoke = async (input, config) => {
       this.state = differs(input.args) ? "altered" : "entered";
       if (this.state === "altered") throw new Error("the tool was about to start with arguments that nobody has approved");
+      const content = decided !== undefined && await misfitOf(tool, decided, asks[0].approval.arguments);
+      if (content) {
+        this.state = "invalid";
+        return new ToolMessage({ content, tool_call_id: toolCall.id, name: toolCall.name, status: "error" });
+      }
       try {
         return await tool.invoke(input, config);
       } catch (error) {

@@ -9,6 +9,7 @@ import json
 from collections.abc import Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
+from copy import deepcopy
 from dataclasses import dataclass, field
 from typing import Any, Literal
 
@@ -22,11 +23,13 @@ from agents import (
     ToolOutputGuardrailData,
     function_tool,
 )
+from agents.function_schema import function_schema
 from agents.tool_context import ToolContext
 
 from . import _gate
 from ._approvals import BEGUN, ENDED, Approval, State, arguments_to_run, refusal_text, verdict_of
 from ._both import Both
+from ._changes import misfit_text
 from ._core import Steps
 from ._gate import Ruling
 from ._session import SessionCalls
@@ -158,7 +161,8 @@ def install(tool: FunctionTool) -> None:
     async def before(data: ToolInputGuardrailData) -> ToolGuardrailFunctionOutput:
         refusal, gate = None, _current.get()
         if gate and (passage := gate.find(data.context, tool)) and passage.stage == "outside":
-            refusal = await gate.enter(passage) if await _is_valid(tool, data.context) else INVALID
+            refusal = _misfit(tool, passage.approval) if await _is_valid(tool, data.context) else INVALID
+            refusal = refusal or await gate.enter(passage)
         return ToolGuardrailFunctionOutput.reject_content(refusal) if refusal else ToolGuardrailFunctionOutput.allow()
 
     async def after(data: ToolOutputGuardrailData) -> ToolGuardrailFunctionOutput:
@@ -198,6 +202,15 @@ async def _is_valid(tool: FunctionTool, context: ToolContext[Any]) -> bool:
     except ModelBehaviorError:
         return False
     return True
+
+
+def _misfit(tool: FunctionTool, approval: Approval) -> str | None:
+    """What the model gets for a valid change that the tool's function would not get as it was decided."""
+    if verdict_of(approval) != "change" or not hasattr(tool, "__wrapped__"):
+        return None
+    decided = arguments_to_run(approval)
+    schema = function_schema(tool.__wrapped__, name_override=tool.name, strict_json_schema=False)
+    return misfit_text(decided, approval.get("arguments"), schema.params_pydantic_model(**deepcopy(decided)))
 
 
 def to_store(item: dict[str, Any]) -> dict[str, Any]:

@@ -103,7 +103,7 @@ class ToolClaims:
             watch = Watch(call, ruling)
             try:
                 with watch:
-                    result = run(watch.request)
+                    result = watch.misfit() or run(watch.request)
             except Exception as error:
                 self._both.run(self._complete(watch, error))
                 raise
@@ -123,7 +123,7 @@ class ToolClaims:
             watch = Watch(call, ruling)
             try:
                 with watch:
-                    result = await run(watch.request)
+                    result = watch.misfit() or await run(watch.request)
             except Exception as error:
                 await self._both.run_async(self._complete(watch, error))
                 raise

@@ -3,17 +3,19 @@
 import threading
 from collections.abc import Iterator
 from concurrent.futures import Future
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from contextvars import ContextVar
+from copy import deepcopy
 from dataclasses import dataclass, field
 from typing import Any
 
 from langchain_core.callbacks import BaseCallbackHandler
 from langchain_core.messages import ToolMessage
 from langchain_core.tracers.context import register_configure_hook
-from pydantic import BaseModel, ValidationError
+from pydantic import BaseModel, ValidationError, create_model
 
 from .._approvals import Approval, arguments_to_run, verdict_of
+from .._changes import misfit_text
 from .._errors import CausewayError
 from .._gate import Ruling
 from .asks import Ask, as_json
@@ -128,6 +130,15 @@ class Watch(BaseCallbackHandler):
             raise CausewayError("the tool was about to start with arguments that nobody has approved")
         self.has_started = True
 
+    def misfit(self) -> ToolMessage | None:
+        """The result of a changed call that the tool would not get as it was decided."""
+        proposed = next((one.get("arguments") for one in self.call.asks.values()), None)
+        is_changed = any(verdict_of(one) == "change" for one in self.call.asks.values()) or self.decided != proposed
+        parsed = _parse(self.request.tool, self.decided) if is_changed and isinstance(self.decided, dict) else None
+        text = None if parsed is None else misfit_text(self.decided, proposed, parsed)
+        name = self.request.tool_call["name"]
+        return ToolMessage(text, tool_call_id=self.call.id, name=name, status="error") if text else None
+
     def has_failed(self, outcome: Any) -> bool:
         return isinstance(outcome, Exception) or getattr(outcome, "status", "") == "error"
 
@@ -154,6 +165,22 @@ class Watch(BaseCallbackHandler):
             injected = schema.model_fields.keys() - tool.args.keys()
             return any(injected.isdisjoint(one["loc"][:1]) for one in error.errors())
         return False
+
+
+def _parse(tool: Any, arguments: dict[str, Any]) -> BaseModel | None:
+    """Returns None if the tool takes its arguments as they are, or will reject them by itself."""
+    schema = getattr(tool, "args_schema", None)
+    if not isinstance(schema, type) or not issubclass(schema, BaseModel):
+        return None
+    injected: dict[str, Any] = dict.fromkeys(
+        schema.model_fields.keys() - tool.tool_call_schema.model_fields.keys(), (Any, None)
+    )
+    own = {name: deepcopy(value) for name, value in arguments.items() if name not in injected}
+    # A validator may fail because the injected arguments are missing. The schema for the model has no validators.
+    for model in create_model(schema.__name__, __base__=schema, **injected), tool.tool_call_schema:
+        with suppress(Exception):
+            return model.model_validate(own)
+    return None
 
 
 class Siblings:
