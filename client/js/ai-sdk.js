@@ -18,6 +18,7 @@ import { insertFiles } from "./file-parts.js";
 import { readHistory } from "./history.js";
 import { locate, namesOf, textOfId } from "./names.js";
 import { isSilenced, refuseAnswer } from "./takeover.js";
+import { checkWithin } from "./within.js";
 
 const GLANCE = 500; // ms in which a node fetches a stream from another site
 const NAME = /^[A-Za-z0-9][A-Za-z0-9._:-]{0,127}$/; // of messages in causeway
@@ -29,6 +30,7 @@ const AFTER_ERASURE = "after_erasure"; // true in the context of a session that 
  * @param {import("./ai-sdk.js").StoreOptions} options
  */
 export function chatStore(client, { open = {}, within = undefined, pageApproves = false } = {}) {
+  checkWithin(within);
   const sessionOf = (chatId) => locate(client, textOfId(chatId), open), seen = seenOf(client);
 
   async function createChat({ labels = undefined } = {}) {

@@ -15,7 +15,7 @@ const banner = `// Code generated from src by "UPDATE=1 go test ./client/js -run
 
 // TestBundle: causeway.js is the bundle of the modules in src.
 func TestBundle(t *testing.T) {
-	dependOn(t, "src", "actions.js")
+	dependOn(t, "src", "actions.js", "within.js")
 	need.Tool(t, "node")
 	esbuild := filepath.Join(need.Made(t, ".ci/node_modules"), ".bin", "esbuild")
 	cmd := exec.CommandContext(t.Context(), esbuild, "src/index.js", "--bundle", "--format=esm", "--banner:js="+banner)

@@ -1657,6 +1657,12 @@ var Sender = class {
 var stillQueued = (error) => Object.assign(error, { queued: true });
 var voided = () => new Problem({ status: 410, code: "session_erased", title: "the session was cleared or erased after this write" });
 
+// within.js
+function checkWithin(within) {
+  if (within === void 0 || typeof within === "number" && within >= 1 && within < Infinity) return;
+  throw new TypeError(`within is a number of milliseconds, at least 1, not the ${typeof within} ${within}`);
+}
+
 // src/answer.js
 var MOST_WORDS = 4096;
 var WORDS_PAUSE = 100;
@@ -1877,7 +1883,8 @@ var Session = class {
   #step(method, call, step, body, options) {
     return this.#client.call(method, this.#path("tools", call, step), { body, retries: true, ...options });
   }
-  askApproval(call, { within, ...body }, options) {
+  async askApproval(call, { within, ...body }, options) {
+    checkWithin(within);
     return this.#step("PUT", call, "approval", { ...body, within: within === void 0 ? void 0 : `${within}ms` }, options);
   }
   failApproval(call, reason, details = {}, options) {

@@ -11,6 +11,7 @@ import { Attempt, NOT_APPLICABLE, RUN_FAILED, isCutShort } from "./attempt.js";
 import { takenOver } from "./causeway.js";
 import { close } from "./gate.js";
 import { cover, withGate } from "./openai-agents-gate.js";
+import { checkWithin } from "./within.js";
 
 /** @typedef {import("./causeway.js").Approval} Approval */
 
@@ -77,6 +78,7 @@ async function editMetadata(session, id, fields) {
  * @returns {Promise<Approval[]>}
  */
 export async function pause(history, result, { within }) {
+  checkWithin(within);
   await result.completed; // of a streamed run
   const open = Object.keys(result.runContext.toJSON().approvals).length ? await approvalsOf(history.session, true) ?? [] : [];
   for (const approval of open.filter(({ granted }) => !granted)) {
@@ -156,6 +158,7 @@ function isAnswered(items, holder) {
  * @param {History} history @param {any} agent @param {Record<string, any>} options those of the run, and of ResumeOptions
  */
 export async function resume(history, agent, options) {
+  checkWithin(options.within);
   const { session } = history, all = await approvalsOf(session) ?? [];
   const due = all.filter((one) => (one.outcome ? isCutShort([one]) : one.decision));
   const items = due.length ? await history.items() : [];

@@ -9,6 +9,7 @@ import { running } from "./serve-turn.js";
 import { GATE, namedBy } from "./threads/asks.js";
 import { Asking, Call, Watch, withInvoke } from "./threads/gated.js";
 import { isJson } from "./threads/messages.js";
+import { checkWithin } from "./within.js";
 
 // LangGraph stores the calling message in the background, and a claim must not overtake it, because its author may
 // decide the claim. Each look waits for the writes under way. Some messages, such as those of a subgraph, do not come.
@@ -28,7 +29,8 @@ const isInterrupt = (error) => Array.isArray(error?.interrupts);
 export const toolClaims = (saver, { tools, approve = [], within, offline } = {}) => {
   const inside = saver[INSIDE];
   if (approve.length && !inside.channel) throw new TypeError("approve needs a CausewaySaver that has a channel for messages");
-  if (within !== undefined && !(within > 0 && approve.length)) throw new TypeError("within needs more than 0 ms, and the tools in approve");
+  checkWithin(within);
+  if (within && !approve.length) throw new TypeError("within needs the tools in approve");
   /** @type {Map<string, Promise<unknown>[]>} the calls at the gate, by task; each ends with its error or with nothing */
   const tasks = new Map();
 

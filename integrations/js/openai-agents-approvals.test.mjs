@@ -4,6 +4,8 @@ import { test } from "node:test";
 import { Agent, RunState, ToolGuardrailFunctionOutputFactory, run, setTracingDisabled, tool } from "@openai/agents-core";
 import { ScriptedModel, assistantMessage, functionCall } from "@openai/agents-core/testing";
 import { z } from "zod";
+import { chatStore } from "@causeway-sync/client/ai-sdk";
+import { CausewaySaver, toolClaims } from "@causeway-sync/client/langgraph";
 import { CausewaySession } from "@causeway-sync/client/openai-agents";
 import { claimableIn } from "../../client/js/approvals.js";
 import { running } from "../../client/js/serve-turn.js";
@@ -243,4 +245,19 @@ test("a call waits if the link breaks at the gate", async (t) => {
   assert.deepEqual([await go(), (await history.getItems()).at(-1).type], [undefined, "function_call"]);
   broken.mock.restore();
   assert.deepEqual([await go(), ordered, await recordOf(session)], ["Done.", [1, 2], ["order 1 approve ran 1", "order 2 approve ran 2"]]);
+});
+
+test("a bad deadline is refused where it is given", async () => {
+  const { session, result, history, go } = await paused(), client = clientOf(edges[0]), refusal = /number of milliseconds/;
+  const uses = [
+    (within) => history().pause(result, { within }),
+    (within) => go({ within }),
+    (within) => session.askApproval("other", { question: "Go?", within }),
+    async (within) => chatStore(client, { within }),
+    async (within) => toolClaims(new CausewaySaver(client), { approve: ["order"], within }),
+  ];
+  for (const use of uses) {
+    for (const within of ["30m", "30", 0, -1, NaN, Infinity, null]) await assert.rejects(use(within), refusal);
+    await use(60_000);
+  }
 });

@@ -19,9 +19,10 @@ from agents import (
 from agents.testing import ScriptedModel, assistant_message, function_call
 from causeway_sync import _approvals, _gate
 from causeway_sync._gate import Ruling
+from causeway_sync.langgraph import ToolClaims
 from causeway_sync.openai_agents import CausewaySession
 
-from test_agents import await_cut, listed
+from test_agents import await_cut, keeper, listed
 from test_langgraph import until
 from test_threads import CLIENTS, apart, share_space
 
@@ -181,6 +182,19 @@ async def test_a_run_goes_on_after_its_deadline(name, shape):
     until(lambda: bank.states() == ["expired"])
     assert (await bank.resume(), await bank.resume(), bank.paid) == ("done", None, [])
     assert shape == "nested" or await bank.told() == ["This call was not run, because its approval has ended."]
+
+
+@pytest.mark.parametrize("within", ["30m", 0, -1, float("nan"), float("inf"), True])
+async def test_a_bad_deadline_is_refused_where_it_is_given(name, within):
+    bank = await Bank(name).pause(5, within=60)
+    for step in bank.session.pause(bank.result, within=within), bank.resume(within=within):
+        with pytest.raises(ValueError, match="number of seconds"):
+            await step
+    with pytest.raises(ValueError, match="number of seconds"):
+        bank.chat.ask_approval("other", question="Go?", within=within)
+    with pytest.raises(ValueError, match="number of seconds"):
+        ToolClaims(keeper(CLIENTS[0]), approve=["refund"], within=within)
+    assert ["deadline" in one for one in bank.chat.approvals()] == [True]
 
 
 async def test_a_decision_that_cannot_be_applied_uses_nothing_up(name):

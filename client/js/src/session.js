@@ -1,3 +1,4 @@
+import { checkWithin } from "../within.js";
 import { Answer } from "./answer.js";
 import { retrying, takeovers, unanswered } from "./documents.js";
 import { ViewFailed } from "./errors.js";
@@ -116,7 +117,8 @@ export class Session {
 
   // A node stores each step of an approval once, so these calls can be repeated without a key.
   #step(method, call, step, body, options) { return this.#client.call(method, this.#path("tools", call, step), { body, retries: true, ...options }); }
-  askApproval(call, { within, ...body }, options) {
+  async askApproval(call, { within, ...body }, options) {
+    checkWithin(within);
     return this.#step("PUT", call, "approval", { ...body, within: within === undefined ? undefined : `${within}ms` }, options);
   }
   failApproval(call, reason, details = {}, options) { return this.#step("POST", call, "failure", { ...details, reason }, options); }

@@ -1,7 +1,8 @@
 """The approvals of a session: what a person is asked to allow, the decisions, and what came of them."""
 
+import math
 from collections.abc import Callable, Mapping
-from typing import Any, Literal, NotRequired, TypedDict
+from typing import Any, Literal, NotRequired, TypedDict, cast
 
 from ._core import Steps
 from ._errors import Problem
@@ -102,8 +103,15 @@ def read(calls: SessionCalls, open: bool) -> Steps[list[Approval]]:
         query = {**query, "after": page["next"]}
 
 
+def check_within(within: object) -> None:
+    is_number = isinstance(within, int | float) and not isinstance(within, bool)
+    if within is not None and not (is_number and 0.001 <= cast(float, within) < math.inf):
+        raise ValueError(f"within is a number of seconds, at least 0.001, not {within!r}")
+
+
 def ask(calls: SessionCalls, call: str, within: float | None = None, **fields: Any) -> Steps[Approval]:
     """``within`` is the time until the deadline, in seconds."""
+    check_within(within)
     deadline = None if within is None else f"{within:.3f}s"
     return calls.ask("PUT", "tools", call, "approval", body=_given({**fields, "within": deadline}))
 

@@ -63,8 +63,9 @@ class ToolClaims:
     ) -> None:
         if approve and not saver._rules.messages:
             raise ValueError("approve needs a CausewaySaver that has a channel for messages")
-        if within is not None and not (within > 0 and approve):
-            raise ValueError("within needs more than 0 seconds, and the tools in approve")
+        _approvals.check_within(within)
+        if within and not approve:
+            raise ValueError("within needs the tools in approve")
         self._saver, self._both, self._siblings = saver, saver._both, Siblings()
         self._tools, self._approve, self._within, self._offline = tools, approve, within, offline
 

@@ -10,7 +10,7 @@ from agents.memory.session_settings import SessionSettings, coerce_session_setti
 
 from ._agent_gate import to_store
 from ._agent_runs import Runs
-from ._approvals import Approval
+from ._approvals import Approval, check_within
 from ._async_client import AsyncClient
 from ._both import Both
 from ._client import Client
@@ -99,6 +99,7 @@ class CausewaySession:
 
         The calls expire after ``within`` seconds. It also records the decisions that the program has given to the run.
         """
+        check_within(within)
         await self._both.run_async(self._runs.record_own_decisions(result))
         return await self._both.run_async(self._runs.pause(result, within))
 
@@ -118,6 +119,7 @@ class CausewaySession:
         A run that has failed, or was begun ``patience`` seconds ago, goes on without running a call again.
         ``within`` is for the approvals of a further pause.
         """
+        check_within(within)
         return await self._runs.resume(agent, claim, patience, within, options)
 
     async def replace_items(self, items: list[TResponseInputItem]) -> None:
