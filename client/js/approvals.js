@@ -12,6 +12,10 @@ export const UNKNOWN = "This call was not run here, because it was begun before.
 export const OFFLINE = "This call was not run, because the site is offline. Try again later.";
 export const REFUSED = "A reviewer refused this call, so it was not run.";
 export const ENDED = "This call was not run, because its approval has ended.";
+const ENDINGS = {
+  expired: "This call was not run, because its approval has expired.",
+  dropped: "This call was not run, because its approval was cancelled.",
+};
 export const WAITS = "This call was not run, because it waits for a reviewer.";
 
 /**
@@ -19,6 +23,12 @@ export const WAITS = "This call was not run, because it waits for a reviewer.";
  * @param {import("./causeway.js").Decision} decision
  */
 export const refusalOf = ({ reason }) => (reason ? `${REFUSED} Reason: ${reason}` : REFUSED);
+
+/**
+ * The same for an approval that has ended. One that was granted before its deadline expires without an outcome.
+ * @param {Approval} approval
+ */
+export const endingOf = ({ outcome }) => ENDINGS[outcome?.state ?? "expired"] ?? ENDED;
 
 /** @param {Approval} approval */
 export const isRefused = ({ decision }) => decision?.verdict === "refuse";

@@ -2,7 +2,7 @@
 // package offers.
 
 import { isDeepStrictEqual } from "node:util";
-import { CLAIMABLE, ENDED, PATIENCE, UNKNOWN, allowedArguments, isRefused, refusalOf } from "./approvals.js";
+import { CLAIMABLE, ENDED, PATIENCE, UNKNOWN, allowedArguments, endingOf, isRefused, refusalOf } from "./approvals.js";
 import * as gate from "./gate.js";
 import { running } from "./serve-turn.js";
 
@@ -46,7 +46,7 @@ export class Passage {
     const { ruling, approval } = this;
     if (ruling && !this.isGranted) return ruling.result;
     if (isRefused(approval)) return refusalOf(approval.decision);
-    if (approval.outcome) return ["expired", "dropped"].includes(approval.outcome.state) ? ENDED : UNKNOWN;
+    if (approval.outcome) return ["expired", "dropped"].includes(approval.outcome.state) ? endingOf(approval) : UNKNOWN;
     return this.hasResult ? UNKNOWN : undefined;
   }
 

@@ -3,7 +3,7 @@
 
 import { randomUUID } from "node:crypto";
 import { codeOf } from "./adapter.js";
-import { ENDED, OFFLINE, UNKNOWN, WAITS, allowedArguments, refusalOf } from "./approvals.js";
+import { OFFLINE, UNKNOWN, WAITS, allowedArguments, endingOf, refusalOf } from "./approvals.js";
 import { isUndecided, sendClaim } from "./call-claims.js";
 
 /** @typedef {import("./causeway.js").Approval} Approval */
@@ -22,7 +22,7 @@ import { isUndecided, sendClaim } from "./call-claims.js";
 const TOOL = "langgraph.call"; // in the ledger, for every framework; a node reads the calling message from the arguments of such a claim
 const RUN = "causeway.resume";
 const KINDS = { tool_claimed: "begun", approval_refused: "refused", approval_waits: "waits", approval_ended: "ended", no_arbiter: "no_arbiter" };
-const TEXTS = { begun: UNKNOWN, waits: WAITS, ended: ENDED, no_arbiter: OFFLINE };
+const TEXTS = { begun: UNKNOWN, waits: WAITS, no_arbiter: OFFLINE };
 const STATES = { done: "ran", begun: "unknown", refused: "refused", ended: "dropped" };
 
 // The results of failed claims. Sessions of 0.8.0 also have the second of each.
@@ -38,9 +38,11 @@ const failedWith = ({ failed, result }, results) => failed && results.includes(r
  * @param {{ call: string, of: any, fallback?: boolean, approval?: Approval, decides?: boolean }} claimed
  * @returns {Promise<Ruling>}
  */
-export function claim(session, { call, of, fallback, approval, decides }) {
+export async function claim(session, { call, of, fallback, approval, decides }) {
   const named = approval && { call: approval.call, message: approval.message };
-  return ask(session, { tool: TOOL, arguments: { call, of }, fallback, approval: named, decides });
+  const ruling = await ask(session, { tool: TOOL, arguments: { call, of }, fallback, approval: named, decides });
+  // A read shows an expiry at once. A claim gets approval_waits until a node has stored that outcome.
+  return ruling.kind === "waits" && approval?.outcome ? { ...ruling, kind: "ended", result: endingOf(approval) } : ruling;
 }
 
 /**
@@ -84,7 +86,8 @@ async function ask(session, claimed, takesBack = true) {
     const code = isUndecided(error) ? "no_arbiter" : codeOf(error);
     if (!Object.hasOwn(KINDS, code)) throw error;
     const kind = KINDS[code];
-    return { kind, tool: error.tool, result: kind === "refused" ? refusalOf(error.approval.decision) : TEXTS[kind], failed: true, error };
+    const result = kind === "refused" ? refusalOf(error.approval.decision) : kind === "ended" ? endingOf(error.approval) : TEXTS[kind];
+    return { kind, tool: error.tool, result, failed: true, error };
   }
   if (tool.status !== "done") return { kind: "run", tool };
   if (failedWith(tool, INTERRUPTED)) return { kind: "begun", tool, result: UNKNOWN, failed: true };

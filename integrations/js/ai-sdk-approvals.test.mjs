@@ -161,7 +161,7 @@ test("a chat goes on when staff drop an approval that has failed", async () => {
   assert.equal(await go({ experimental_refineToolInput: { order: () => ({ mg: 1 }) } }), null);
   assert.match((await session.approvals())[0].failure.reason, /decided arguments/);
   await session.closeApproval("call_0", "dropped");
-  assert.match(await respond(await go()), /approval has ended/);
+  assert.match(await respond(await go()), /approval was cancelled/);
   assert.deepEqual(ordered, []);
 });
 
@@ -189,7 +189,7 @@ test("a call that the route denies by now is dropped, and one that fails has run
 test("a chat goes on after its deadline", async () => {
   const { session, ordered, respond, go } = await paused({ settings: { within: 1 } });
   await until(async () => (await session.approvals())[0].outcome);
-  assert.match(await respond(await go()), /approval has ended/);
+  assert.match(await respond(await go()), /approval has expired/);
   assert.deepEqual([await go(), ordered, await recordOf(session)], [null, [], ["order 4750 expired"]]);
 });
 

@@ -9,6 +9,7 @@ import { createAgent, humanInTheLoopMiddleware, tool } from "langchain";
 import { z } from "zod";
 import { CausewaySaver, graphHandler, toolClaims } from "@causeway-sync/client/langgraph";
 import { serve } from "@causeway-sync/client/serve";
+import { claim } from "../../client/js/gate.js";
 import { changesOf, checkChange, duringCut, lenient } from "./approvals.mjs";
 import { clientOf, edges, until } from "./cluster.mjs";
 
@@ -159,7 +160,7 @@ test("a call whose agent has died is unknown", async (t) => {
 test("the run goes on after a deadline", (t) => Promise.all([true, false].map(async (keepApprovals) => {
   const bank = bankOf(t, { approve, within: 500, keepApprovals });
   await bank.ask(bank.shapes.flat(), "refund:5 refund:6");
-  assert.match(await bank.answer(), /its approval has ended/);
+  assert.match(await bank.answer(), /^done:( This call was not run, because its approval has expired\.){2}$/);
   assert.deepEqual([await bank.outcomes(), bank.paid], [["5 expired", "6 expired"], []]);
 })).then(() => {}));
 
@@ -308,3 +309,14 @@ for (const interruptMode of /** @type {const} */ (["batched", "per_call"])) {
     assert.deepEqual(bank.paid, []);
   });
 }
+
+test("an approval that was read as expired does not wait until that is stored", async (t) => {
+  const { session } = bankOf(t);
+  await session.open();
+  const approval = await session.askApproval("c", { tool: "refund", arguments: {}, within: 60_000 });
+  const told = async (more) => (await claim(session, { call: "c", of: "m", approval: { ...approval, ...more } })).result;
+  assert.match(await told({ outcome: { state: "expired" } }), /has expired/);
+  assert.match(await told({}), /waits for a reviewer/);
+  await session.closeApproval("c", "dropped");
+  assert.match(await told({}), /was cancelled/);
+});

@@ -181,7 +181,7 @@ async def test_a_run_goes_on_after_its_deadline(name, shape):
     bank = await Bank(name, shape).pause(5, within=0.001)
     until(lambda: bank.states() == ["expired"])
     assert (await bank.resume(), await bank.resume(), bank.paid) == ("done", None, [])
-    assert shape == "nested" or await bank.told() == ["This call was not run, because its approval has ended."]
+    assert shape == "nested" or await bank.told() == ["This call was not run, because its approval has expired."]
 
 
 @pytest.mark.parametrize("within", ["30m", 0, -1, float("nan"), float("inf"), True])

@@ -7,7 +7,7 @@ from datetime import date
 from typing import Annotated, Any
 
 import pytest
-from causeway_sync import AsyncClient, CausewayError
+from causeway_sync import AsyncClient, CausewayError, _gate
 from causeway_sync.langgraph import GraphHandler, ToolClaims
 from langchain.agents import create_agent
 from langchain.agents.middleware import HumanInTheLoopMiddleware, wrap_tool_call
@@ -219,7 +219,7 @@ def test_the_run_goes_on_after_a_deadline(name: str, keeps: bool, approves_one: 
         waiting(name, 2)
         if approves_one:
             bank.chat.decide("call-5", "approve")
-        assert "its approval has ended" in bank.answer()
+        assert bank.answer().count("its approval has expired") == 2
         assert (bank.outcomes(), bank.paid) == ({5: ("expired", None), 6: ("expired", None)}, [])
 
 
@@ -234,6 +234,20 @@ def test_a_run_past_its_deadline_is_answered_although_its_agent_died_after_the_t
         graph.invoke(None, thread(name), durability="sync")
     with bank.asked(graph, "stock:1"):
         assert "in stock" in bank.answer()
+
+
+def test_an_approval_that_was_read_as_expired_does_not_wait_until_that_is_stored(name: str) -> None:
+    chat = CLIENTS[0].session(name)
+    chat.open()
+    approval = chat.ask_approval("c", tool="refund", arguments={}, within=60)
+
+    def told(**more: Any) -> str:
+        return chat._run(_gate.claim(chat._calls, "c", "m", fallback=None, approval={**approval, **more})).result
+
+    assert "has expired" in told(outcome={"state": "expired"})
+    assert "waits for a reviewer" in told()
+    chat.close_approval("c", "dropped")
+    assert "was cancelled" in told()
 
 
 @wrap_tool_call

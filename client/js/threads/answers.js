@@ -2,7 +2,7 @@
 
 import { isDeepStrictEqual } from "node:util";
 import { Validator } from "@langchain/core/utils/json_schema";
-import { ENDED, allowedArguments, isRefused, refusalOf } from "../approvals.js";
+import { ENDED, allowedArguments, endingOf, isRefused, refusalOf } from "../approvals.js";
 
 /** @typedef {import("./asks.js").Ask} Ask */
 /** @typedef {import("../causeway.js").Approval} Approval */
@@ -22,7 +22,7 @@ export const REJECTED = "The interrupt does not take the answer. Give the graph'
 /** What the model gets in place of a call that must not run. @param {Approval} approval */
 export function stopText(approval) {
   if (isRefused(approval)) return refusalOf(approval.decision);
-  return ["dropped", "expired"].includes(approval.outcome?.state) ? ENDED : undefined;
+  return ["dropped", "expired"].includes(approval.outcome?.state) ? endingOf(approval) : undefined;
 }
 
 /** @param {import("./asks.js").Request} request @param {Approval} approval @returns {Answer} */

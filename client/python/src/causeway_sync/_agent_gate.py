@@ -27,7 +27,7 @@ from agents.function_schema import function_schema
 from agents.tool_context import ToolContext
 
 from . import _gate
-from ._approvals import BEGUN, ENDED, Approval, State, arguments_to_run, refusal_text, verdict_of
+from ._approvals import BEGUN, ENDED, Approval, State, arguments_to_run, ending_text, refusal_text, verdict_of
 from ._both import Both
 from ._changes import misfit_text
 from ._core import Steps
@@ -67,7 +67,8 @@ class Passage:
         if verdict_of(self.approval) == "refuse":
             return refusal_text(self.approval)
         if "outcome" in self.approval:
-            return ENDED if self.approval["outcome"]["state"] in ("expired", "dropped") else BEGUN
+            is_unrun = self.approval["outcome"]["state"] in ("expired", "dropped")
+            return ending_text(self.approval) if is_unrun else BEGUN
         return None
 
     @property

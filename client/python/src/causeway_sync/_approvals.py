@@ -19,6 +19,8 @@ REFUSED = "A reviewer refused this call, so it was not run."
 OFFLINE = "This call was not run, because the site is offline. Try again later."
 BEGUN = "This call was not run here, because it was begun before. Its outcome is not known."
 ENDED = "This call was not run, because its approval has ended."
+EXPIRED = "This call was not run, because its approval has expired."
+DROPPED = "This call was not run, because its approval was cancelled."
 WAITS = "This call was not run, because it waits for a reviewer."
 
 
@@ -90,6 +92,12 @@ def arguments_to_run(approval: Approval) -> Any:
 def refusal_text(approval: Approval) -> str:
     reason = approval["decision"].get("reason")
     return f"{REFUSED} Reason: {reason}" if reason else REFUSED
+
+
+def ending_text(approval: Approval) -> str:
+    """For an approval that has ended. One that was granted before its deadline expires without an outcome."""
+    state = approval["outcome"]["state"] if "outcome" in approval else "expired"
+    return {"expired": EXPIRED, "dropped": DROPPED}.get(state, ENDED)
 
 
 def read(calls: SessionCalls, open: bool) -> Steps[list[Approval]]:

@@ -2,11 +2,11 @@
 
 import secrets
 import time
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any, Literal
 
 from . import _approvals
-from ._approvals import BEGUN, CALL_CLAIM, ENDED, OFFLINE, WAITS, Approval, State, arguments_to_run, refusal_text
+from ._approvals import BEGUN, CALL_CLAIM, OFFLINE, WAITS, Approval, State, arguments_to_run, ending_text, refusal_text
 from ._core import Steps
 from ._errors import Problem
 from ._session import SessionCalls
@@ -24,7 +24,7 @@ KINDS: dict[str, Kind] = {
     "approval_ended": "ended",
     "no_arbiter": "no_arbiter",
 }
-TEXTS: dict[Kind, str] = {"begun": BEGUN, "waits": WAITS, "ended": ENDED, "no_arbiter": OFFLINE}
+TEXTS: dict[Kind, str] = {"begun": BEGUN, "waits": WAITS, "no_arbiter": OFFLINE}
 STATES: dict[Kind, State] = {"done": "ran", "begun": "unknown", "refused": "refused", "ended": "dropped"}
 
 # The results of failed claims. Sessions of 0.8.0 also have the second of each.
@@ -39,12 +39,15 @@ class Ruling:
     kind: Kind
     tool: Tool  # the ledger's entry; with ``run``, its ``arguments`` are the decided ones if the call has an approval
     problem: Problem | None = None  # the node's refusal
+    approval: Approval | None = None  # that keeps the call from running
 
     @property
     def result(self) -> Any:
         """What the model gets in place of a run."""
-        if self.kind == "refused" and self.problem:
-            return refusal_text(self.problem.body["approval"])
+        if self.kind == "refused" and self.approval:
+            return refusal_text(self.approval)
+        if self.kind == "ended" and self.approval:
+            return ending_text(self.approval)
         return TEXTS.get(self.kind, self.tool.get("result"))
 
     @property
@@ -75,7 +78,11 @@ def claim(
         "approval": approval and {"call": approval["call"], "message": approval.get("message", "")},
         "decides": decides or None,
     }
-    return (yield from _claim(calls, body))
+    ruling = yield from _claim(calls, body)
+    # A read shows an expiry at once. A claim gets approval_waits until a node has stored that outcome.
+    if ruling.kind == "waits" and approval and "outcome" in approval:
+        return replace(ruling, kind="ended", approval=approval)
+    return ruling
 
 
 def read_state(calls: SessionCalls, call: str, of: Any, approval: Approval) -> Steps[State]:
@@ -107,7 +114,7 @@ def _claim(calls: SessionCalls, body: dict[str, Any], takes_back: bool = True) -
         if problem.code not in KINDS:
             raise
         tool = problem.body.get("tool", Tool(key="", status="open"))
-        return Ruling(KINDS[problem.code], tool, problem)
+        return Ruling(KINDS[problem.code], tool, problem, problem.body.get("approval"))
     if tool["status"] != "done":
         return Ruling("run", tool)
     return Ruling("begun" if _failed_with(tool, INTERRUPTED) else "done", tool)

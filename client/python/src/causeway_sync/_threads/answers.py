@@ -3,7 +3,7 @@
 from collections.abc import Callable
 from typing import Any, NamedTuple
 
-from .._approvals import ENDED, Approval, Verdict, arguments_to_run, refusal_text, verdict_of
+from .._approvals import ENDED, Approval, Verdict, arguments_to_run, ending_text, refusal_text, verdict_of
 from .asks import Ask, Request
 
 MIDDLEWARE = {"approve": "approve", "change": "edit", "refuse": "reject"}  # HumanInTheLoopMiddleware's verdicts
@@ -39,7 +39,7 @@ def stop_text(approval: Approval) -> str | None:
     """What the model gets in place of a call that must not run, or None if the call may run."""
     if verdict_of(approval) == "refuse":
         return refusal_text(approval)
-    return ENDED if approval.get("outcome", {}).get("state") in ("dropped", "expired") else None
+    return ending_text(approval) if approval.get("outcome", {}).get("state") in ("dropped", "expired") else None
 
 
 def value_of(request: Request, approval: Approval, value_for: Callable[[Approval], Any] | None) -> Any:
