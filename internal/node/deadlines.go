@@ -9,7 +9,9 @@ import (
 	"sync"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/session/waiting"
 	"github.com/causeway-sync/causeway/internal/sync/storeread"
 	"github.com/causeway-sync/causeway/internal/sync/sweep"
@@ -107,4 +109,15 @@ func (d *approvalDeadlines) closeExpiredIn(ctx context.Context, now time.Time, s
 		}
 	}
 	return failed
+}
+
+// showDeadline shows the approval in the answer to a write as expired, if its deadline has passed and no op says so yet.
+func showDeadline(a *service.Answer, failed error, now time.Time) {
+	if a.Approval != nil {
+		a.Approval.ExpireAt(now)
+	}
+	if refused, ok := errors.AsType[*views.ToolError](failed); ok && errors.Is(refused.Err, session.ErrApprovalWaits) {
+		refused.Approval.ExpireAt(now)
+		refused.Err = refused.Approval.CheckRun(now)
+	}
 }

@@ -31,7 +31,10 @@ func testLateDecisionRunsNothing(t *testing.T) {
 	if code := post(cluster.CoreURL, "/tools/c/decision", `{"verdict":"approve"}`); code != "" {
 		t.Fatal(code)
 	}
-	time.Sleep(25 * time.Second)
+	time.Sleep(time.Until(asked.Deadline) + 10*time.Millisecond) // before the next sweep, as a rule
+	if code := post(site.URL, "/tools/c/claim", `{"by":"worker"}`); code != "approval_ended" {
+		t.Errorf("a claim right after the deadline gets %q", code)
+	}
 	if code := post(site.URL, "/tools/c/decision", `{"verdict":"approve"}`); code != "already_decided" {
 		t.Errorf("a decision after the deadline gets %q", code)
 	}
