@@ -30,6 +30,7 @@ var laws = [...]string{
 	"an attach moves no op that both sides hold",
 	"an edge gets nothing of other spaces",
 	"an edge gets only what it may have",
+	"an edge's chores write only where its clients do",
 	"an edge that was in sync answers every read",
 	"an erasure by label spares other sessions",
 	"an erasure waits for the correction of a label",

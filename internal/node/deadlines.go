@@ -22,12 +22,11 @@ import (
 //
 // Many edges may carry a space. So only the node that stored the request writes the outcome, and so do the core nodes.
 type approvalDeadlines struct {
-	name      string // of the node
-	closesAll bool   // the node is no edge of a core
-	reads     *storeReads
-	node      interface {
+	name   string // of the node
+	chores sweep.Chores
+	reads  *storeReads
+	node   interface {
 		storedSpaces() ([]string, error)
-		readOnly(space string) bool
 		writeOwn(context.Context, session.Command) error
 	}
 
@@ -93,7 +92,7 @@ func (d *approvalDeadlines) closeExpiredIn(ctx context.Context, now time.Time, s
 		failed = nil
 	}
 	for _, deadline := range deadlines {
-		if !d.closesAll && deadline.AskedAt != d.name || d.node.readOnly(space) {
+		if d.chores.Edge != "" && deadline.AskedAt != d.chores.Edge || !d.chores.MayWrite(space) {
 			continue
 		}
 		if !now.Before(deadline.At) {

@@ -27,6 +27,11 @@ func (s KeyStore) Ready(ctx context.Context) error { return s.node.Ready(ctx) }
 // Behind is [Node.Behind].
 func (s KeyStore) Behind(space string) bool { return s.node.Behind(space) }
 
+// MayExpire is [sweep.Chores.MayExpire].
+func (s KeyStore) MayExpire(space string, version vclock.Vector) bool {
+	return s.node.chores.MayExpire(space, version)
+}
+
 // Meet visits a session and returns what the node may lack of it.
 func (s KeyStore) Meet(ctx context.Context, space, id string) (completeness.Gaps, error) {
 	seen, leave, err := s.node.Visit(ctx, space, id)

@@ -18,20 +18,20 @@ import (
 // overdueSessions hides overdue sessions from clients. Reads and writes ask it, and the sweep calls expireRefused.
 //
 // A session is overdue when its time is over, and no op has expired it yet. The sweep writes that op later: at a core node
-// after its grace, and never in a space that the node may only read. Clients must not see the session meanwhile.
+// after its grace, and at an edge only where [sweep.Chores] allows it. Clients must not see the session meanwhile.
 //
 // The rules are those of the sweep. So no session is overdue while later writes to its space may be on their way.
 //
 // A clock that is set back must not show a session again. So the node remembers each session that it has found overdue, and writes
-// that expiry at its next sweep, without a grace.
+// that expiry at its next sweep, without a grace, unless it leaves that to the core.
 type overdueSessions struct {
-	name  string // of the node
-	reads *storeReads
-	clock *clock.Clock
-	idle  *idle
-	node  interface {
+	name   string // of the node
+	reads  *storeReads
+	clock  *clock.Clock
+	idle   *idle
+	chores sweep.Chores
+	node   interface {
 		wholeness(space string) completeness.Wholeness
-		readOnly(space string) bool
 		running() protocol.Instant
 		writeOwn(context.Context, session.Command) error
 	}
@@ -102,14 +102,14 @@ func (o *overdueSessions) noteRefused(space, id string, m *session.Head) {
 	o.idle.decide.Refuse(session.Due{Space: space, Session: id, Version: m.Vector})
 }
 
-// expireRefused writes the expiry of the sessions that were found overdue. In a space that the node may only read, they wait for
+// expireRefused writes the expiry of the sessions that were found overdue. Those that the node may not expire wait for
 // the core's expiry.
 func (o *overdueSessions) expireRefused(ctx context.Context) (failed error) {
 	o.idle.mu.Lock()
 	refusals := o.idle.decide.Refusals()
 	o.idle.mu.Unlock()
 	for _, due := range refusals {
-		if !o.node.readOnly(due.Space) {
+		if o.chores.MayExpire(due.Space, due.Version) {
 			failed = cmp.Or(failed, o.expireBefore(ctx, &session.Command{Space: due.Space, Session: due.Session}))
 		}
 		m, err := storeread.Value(o.reads.View, func(r session.Reader) (*session.Head, error) { return session.HeadAt(r, due.Space, due.Session) })

@@ -8,6 +8,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/writes"
+	"github.com/causeway-sync/causeway/vclock"
 )
 
 // A key that ends before its session is hidden by the clock alone, so a change of the clock could show it again. When a command
@@ -17,7 +18,7 @@ import (
 // noteLapse notes that a command has asked for a part whose deadline has come, unless the store says so already.
 func (t *txn) noteLapse(h *held, at place) {
 	if t.lacksMark(h, at.part) {
-		put(&t.lapses, at.session, true)
+		put(&t.lapses, at.session, h.version)
 	}
 }
 
@@ -30,7 +31,7 @@ func (t *txn) lacksMark(h *held, member string) bool {
 }
 
 // markLapses marks the lapsed parts of the named sessions.
-func (t *txn) markLapses(lapses map[string]bool) error {
+func (t *txn) markLapses(lapses map[string]vclock.Vector) error {
 	for _, name := range slices.Sorted(maps.Keys(lapses)) {
 		h, err := t.hold(name)
 		if err != nil {
@@ -54,7 +55,8 @@ func (t *txn) markLapses(lapses map[string]bool) error {
 
 // storeLapses marks the lapses in the node's own name, because the client may have only the right to read. If the node cannot
 // write now, the clock goes on hiding the keys, and the next command tries again.
-func (c *conn) storeLapses(ctx context.Context, space string, lapses map[string]bool) {
+func (c *conn) storeLapses(ctx context.Context, space string, lapses map[string]vclock.Vector) {
+	maps.DeleteFunc(lapses, func(_ string, version vclock.Vector) bool { return !c.server.Store.MayExpire(space, version) })
 	if len(lapses) == 0 {
 		return
 	}

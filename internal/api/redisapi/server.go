@@ -35,6 +35,8 @@ type Store interface {
 	Behind(space string) bool
 	// Meet has a session of such a space fetched, within bounds, and tells what may still be lacking.
 	Meet(ctx context.Context, space, id string) (completeness.Gaps, error)
+	// MayExpire reports whether the node stores that a key has expired, in a session with this version.
+	MayExpire(space string, version vclock.Vector) bool
 	// Origin is that of what is written here.
 	Origin() vclock.Origin
 	// Ready is nil when the node can take writes.

@@ -42,6 +42,8 @@ func newMemory(tb testing.TB) *memory {
 
 func (m *memory) Origin() vclock.Origin { return m.rep.Origin() }
 
+func (m *memory) MayExpire(string, vclock.Vector) bool { return true }
+
 func (m *memory) Ready(context.Context) error { return nil }
 
 func (m *memory) Look(_ context.Context, _ string, read func(session.Reader) error) error {

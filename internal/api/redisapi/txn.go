@@ -24,13 +24,13 @@ type txn struct {
 	space  string
 	db     int // the number of the space, as SELECT has it
 	now    time.Time
-	doubt  time.Duration    // how much later it may be; see [Server.now]
-	dated  int64            // the last deadline that a command gave as a date, which no doubt moves
-	origin vclock.Origin    // of what is written here
-	held   map[string]*held // by name of the session; forgotten with each write
-	missed []string         // sessions that the present command asked for, and of which the store has nothing
-	lapses map[string]bool  // sessions with a key whose deadline has come; see [txn.noteLapse]
-	wrote  bool             // the present command has tried to write
+	doubt  time.Duration            // how much later it may be; see [Server.now]
+	dated  int64                    // the last deadline that a command gave as a date, which no doubt moves
+	origin vclock.Origin            // of what is written here
+	held   map[string]*held         // by name of the session; forgotten with each write
+	missed []string                 // sessions that the present command asked for, and of which the store has nothing
+	lapses map[string]vclock.Vector // the versions of sessions with a key whose deadline has come; see [txn.noteLapse]
+	wrote  bool                     // the present command has tried to write
 
 	call    string // the present command
 	reveals bool   // its reply shows what is stored

@@ -16,6 +16,9 @@ func (s *Sweep) carryLate() {
 		return author.LateCleared(r, s.Node, SweepBatch)
 	})
 	for _, l := range late {
+		if !s.Chores.MayWrite(l.Space) {
+			continue
+		}
 		cmd := session.Command{Space: l.Space, Session: l.Session, Actor: s.Node, Do: session.CarryLate{}}
 		if err := s.Host.WriteInReserve(cmd); err != nil {
 			s.putOff(err)
