@@ -49,6 +49,10 @@ func (c role) EdgesHeard(space string, since time.Time) bool {
 	return c.reports.HeardSince(space, since)
 }
 
+func (c role) EdgesAwaited(space string, since time.Time) ([]string, error) {
+	return c.reports.Awaited(space, since)
+}
+
 func (c role) EdgesSettled(space string, op vclock.Dot) bool { return c.reports.Settled(space, op) }
 
 func (c role) PeerHeard() bool { return c.reports.PeerHeard() }

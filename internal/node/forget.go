@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"reflect"
 	"sync/atomic"
 	"time"
 
@@ -56,6 +57,7 @@ type retentionReport struct {
 	forgotten atomic.Uint64                          // sessions, by this node since the start
 	late      atomic.Int64                           // writes that came to sessions which had been forgotten
 	freeable  atomic.Pointer[service.FreeableStatus] // nil: no session is over, or none were counted yet
+	waits     atomic.Pointer[[]service.DeletionWait] // nil: the sweep has not looked yet
 }
 
 // lookForLate puts the degraded mode in force that tells of writes which came to
@@ -88,7 +90,10 @@ func (rr *retentionReport) status(kept string) *service.RetentionStatus {
 	if rr.cfg.Sync.Retention > 0 {
 		s.After = rr.cfg.Sync.Retention.String()
 	}
-	if s == (service.RetentionStatus{}) {
+	if waits := rr.waits.Load(); waits != nil {
+		s.Waits = *waits
+	}
+	if reflect.ValueOf(s).IsZero() {
 		return nil
 	}
 	return &s

@@ -63,6 +63,8 @@ type CoreRole interface {
 	EdgesUsing(edges []service.EdgeStatus, spaces []string) []service.EdgeStatus
 	// EdgesHeard reports whether the edges of a space have sent their writes up to a time.
 	EdgesHeard(space string, since time.Time) bool
+	// EdgesAwaited lists the edges for which EdgesHeard reports false.
+	EdgesAwaited(space string, since time.Time) ([]string, error)
 	// EdgesSettled reports whether the edges of a space have applied an op, and have sent what they had written by then.
 	EdgesSettled(space string, op vclock.Dot) bool
 	// PeerHeard reports whether another core node of the region has said if the cluster is upgraded, or there is none.

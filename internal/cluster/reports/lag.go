@@ -2,6 +2,7 @@ package reports
 
 import (
 	"log/slog"
+	"slices"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/sync/health"
@@ -22,16 +23,26 @@ const (
 // written until then. A connection proves nothing, because a core node notices a silent cut only minutes later.
 // An edge that [Config.Writers] names, and of which this node has no report, has not said so.
 func (r *Reports) HeardSince(space string, since time.Time) bool {
+	edges, err := r.Awaited(space, since)
+	if err != nil {
+		r.cfg.Log.Warn("not known which edges write to a space", slog.String("space", space), slog.Any("error", err))
+	}
+	return err == nil && len(edges) == 0
+}
+
+// Awaited lists by name the edges that fail [Reports.HeardSince].
+func (r *Reports) Awaited(space string, since time.Time) ([]string, error) {
 	now := time.Now()
 	writers, err := r.writersOf(space, now)
 	if err != nil {
-		r.cfg.Log.Warn("not known which edges write to a space", slog.String("space", space), slog.Any("error", err))
-		return false
+		return nil, err
 	}
 	unreported := r.writersWithoutReport(space, writers, now) // first, so that a report that arrives between the two looks is examined
 	lagging, ask := r.lagging(space, since, now)
 	r.askForReports(ask)
-	return len(unreported)+len(lagging) == 0
+	edges := append(unreported, lagging...)
+	slices.Sort(edges)
+	return slices.Compact(edges), nil
 }
 
 // MaySend is [sweep.FreeingWait.MaySend] for a node. A revoked node sends nothing.

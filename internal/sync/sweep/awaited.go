@@ -1,7 +1,6 @@
 package sweep
 
 import (
-	"slices"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
@@ -88,12 +87,10 @@ func (s *Sweep) maySend(node string, wait FreeingWait) bool {
 	return s.Backlogs.MaySend(node, wait)
 }
 
-// withoutAwaiting drops the sessions that await a change of a label. An erasure may have hidden them, and that op revives them.
-func (s *Sweep) withoutAwaiting(due []session.Over) []session.Over {
-	return slices.DeleteFunc(due, func(o session.Over) bool {
-		return lookUp(s, func(r session.Reader) (bool, error) {
-			missing, err := session.AwaitedRelabels(r, o.Space, o.Session)
-			return len(missing) > 0 || err != nil, err
-		})
+// awaitsRelabel reports whether a session awaits a change of a label. An erasure may have hidden it, and that op revives it.
+func (s *Sweep) awaitsRelabel(o session.Over) bool {
+	return lookUp(s, func(r session.Reader) (bool, error) {
+		missing, err := session.AwaitedRelabels(r, o.Space, o.Session)
+		return len(missing) > 0 || err != nil, err
 	})
 }

@@ -21,6 +21,8 @@ type unneededRound struct {
 	from session.Over  // where the next batch begins
 	left uint64        // the notice of the first expired session that this round has not forgotten; 0: none
 	next time.Duration // when the next round begins, by [Host.Ran]
+
+	waits deletionWaits // of the sessions that this round has left
 }
 
 // forgetUnneeded forgets the expired sessions that no edge and no change feed needs. Only core nodes do that. A session that
@@ -54,6 +56,9 @@ func (s *Sweep) forgetUnneeded() {
 		s.more = true
 		return
 	}
+	if s.Waits != nil {
+		s.Waits(round.waits.sorted())
+	}
 	*round = unneededRound{from: session.Over{At: cmp.Or(round.left, by+1)}, next: ran + s.Grace/roundsPerGrace}
 }
 
@@ -69,18 +74,38 @@ func (s *Sweep) forgetIfUnneeded(expired []session.Over, ran time.Duration) (cou
 	noticed := func(o session.Over) time.Duration {
 		return time.Duration(s.forgetting.age(ran)-o.At) * time.Millisecond
 	}
+	// An edge can write to the session until the expiry reaches it, so its report must be later than the notice by a margin.
+	ago := func(o session.Over) time.Duration { return noticed(o) - s.Grace/2 }
+	if s.unneeded.waits == nil {
+		s.unneeded.waits = deletionWaits{}
+	}
+	due := slices.Clone(expired)
+	keepIf := func(obstacle Obstacle, passes func(session.Over) bool) {
+		due = slices.DeleteFunc(due, func(o session.Over) bool {
+			waits := !passes(o)
+			if waits {
+				s.unneeded.waits.note(o.Space, obstacle, ago(o))
+			}
+			return waits
+		})
+	}
 	feedsPassed := func(o session.Over) bool { return s.feedsPassed(o.Space, o.Session, o.Version, noticed(o)) }
-	due := slices.DeleteFunc(slices.Clone(expired), func(o session.Over) bool {
-		// An edge can write to the session until the expiry reaches it, so its report must be later than the notice by a margin.
-		ago := noticed(o) - s.Grace/2
-		return !feedsPassed(o) || !s.Rule.MayFree(o.Space, o.Session, ago) || !s.Rule.CoreFrees(o.Space, o.Session, ago)
-	})
-	if len(due) == 0 || !s.Host.Level() {
+	keepIf(FeedBehind, feedsPassed)
+	keepIf(WritesAwaited, func(o session.Over) bool { return s.Rule.MayFree(o.Space, o.Session, ago(o)) })
+	keepIf(RegionAwaited, func(o session.Over) bool { return s.Rule.CoreFrees(o.Space, o.Session, ago(o)) })
+	level := len(due) > 0 && s.Host.Level()
+	keepIf(StreamsUnread, func(session.Over) bool { return level })
+	if len(due) == 0 {
 		return 0
 	}
 	s.feeds = nil
-	due = slices.DeleteFunc(due, func(o session.Over) bool { return !feedsPassed(o) })
-	for _, o := range s.Host.Forgettable(s.withoutAwaiting(due)) {
+	keepIf(FeedBehind, feedsPassed)
+	keepIf(LabelAwaited, func(o session.Over) bool { return !s.awaitsRelabel(o) })
+	picked := s.Host.Forgettable(slices.Clone(due))
+	keepIf(RegionAwaited, func(o session.Over) bool {
+		return slices.ContainsFunc(picked, func(p session.Over) bool { return p.Space == o.Space && p.Session == o.Session })
+	})
+	for _, o := range picked {
 		if err := s.forgetOne(o); err != nil {
 			s.putOff(err)
 		} else {

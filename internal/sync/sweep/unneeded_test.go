@@ -34,12 +34,13 @@ func TestExpiredSessionGoesWhenNothingNeedsIt(t *testing.T) {
 	for name, c := range map[string]struct {
 		upgraded, feed, behind bool
 		reported               time.Duration
+		waitsFor               Obstacle
 	}{
 		"upgraded":                        {upgraded: true, reported: late},
-		"a feed has not passed":           {feed: true, reported: late},
-		"the streams are not read":        {behind: true, reported: late},
-		"an edge is away":                 {},
-		"an edge may not have the expiry": {reported: time.Minute},
+		"a feed has not passed":           {feed: true, reported: late, waitsFor: FeedBehind},
+		"the streams are not read":        {behind: true, reported: late, waitsFor: StreamsUnread},
+		"an edge is away":                 {waitsFor: WritesAwaited},
+		"an edge may not have the expiry": {reported: time.Minute, waitsFor: WritesAwaited},
 	} {
 		h := &sweeper{Host: syncfixture.NewHost(t, "core-1"), held: true, level: !c.behind}
 		for i := range SweepBatch + 1 {
@@ -55,6 +56,8 @@ func TestExpiredSessionGoesWhenNothingNeedsIt(t *testing.T) {
 		h.Do(syncfixture.Space, "visit", session.ExpireSession{})
 		rule := &edgesRule{host: h, reported: c.reported}
 		s := Sweep{Host: dated{h}, Node: "core-1", Rule: rule, Grace: time.Hour, FreesUnneeded: func() bool { return !c.upgraded }}
+		var waits []DeletionWait
+		s.Waits = func(list []DeletionWait) { waits = list }
 		if err := s.Start(); err != nil {
 			t.Fatal(err)
 		}
@@ -68,6 +71,9 @@ func TestExpiredSessionGoesWhenNothingNeedsIt(t *testing.T) {
 			}
 		}
 		sweepAt(0, 0, 2*time.Hour, 4*time.Hour)
+		if !c.upgraded && (len(waits) != 1 || waits[0].For != c.waitsFor || waits[0].Sessions != 1) {
+			t.Errorf("%s: the waits are %+v, want one session for obstacle %d", name, waits, c.waitsFor)
+		}
 		if c.feed {
 			h.Do(syncfixture.Space, feed, session.EraseSession{})
 		}
@@ -76,6 +82,9 @@ func TestExpiredSessionGoesWhenNothingNeedsIt(t *testing.T) {
 			sweepAt(0, 5*time.Hour) // the grace begins with the agreement
 		}
 		sweepAt(1, 7*time.Hour)
+		if len(waits) > 0 {
+			t.Errorf("%s: after the deletion the waits are %+v, want none", name, waits)
+		}
 	}
 }
 
