@@ -10,6 +10,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/readcache"
 	"github.com/causeway-sync/causeway/internal/sync/completeness"
+	"github.com/causeway-sync/causeway/internal/sync/hidden"
 	"github.com/causeway-sync/causeway/internal/sync/storeread"
 	"github.com/causeway-sync/causeway/internal/sync/sweep"
 	"github.com/causeway-sync/causeway/protocol"
@@ -23,7 +24,7 @@ import (
 // The rules are those of the sweep. So no session is overdue while later writes to its space may be on their way.
 //
 // A clock that is set back must not show a session again. So the node remembers each session that it has found overdue, and writes
-// that expiry at its next sweep, without a grace, unless it leaves that to the core.
+// that expiry at its next sweep, without a grace. An edge that leaves the expiry to the core stores a note instead.
 type overdueSessions struct {
 	name   string // of the node
 	reads  *storeReads
@@ -33,6 +34,7 @@ type overdueSessions struct {
 	node   interface {
 		wholeness(space string) completeness.Wholeness
 		running() protocol.Instant
+		sweepUpdate(context.Context, func(session.Tx) error) error
 		writeOwn(context.Context, session.Command) error
 	}
 }
@@ -44,8 +46,8 @@ type overdueCheck func(r session.Reader, id string, m *session.Head) (bool, erro
 func (o *overdueSessions) checkFor(space string) overdueCheck {
 	lacks := o.node.wholeness(space).Lacks()
 	return func(r session.Reader, id string, m *session.Head) (bool, error) {
-		if lacks {
-			return false, nil
+		if noted, err := o.hasNote(r, space, id, m); noted || lacks || err != nil {
+			return noted, err
 		}
 		over, err := o.timeIsOver(r, space, id, m)
 		if over {
@@ -82,6 +84,14 @@ func (check overdueCheck) leaveOut(r session.Reader, docs []session.Document) ([
 	return left, nil
 }
 
+// hasNote reports whether the edge has stored that a session is over. Like an expiry, the note also counts while the edge catches up.
+func (o *overdueSessions) hasNote(r session.Reader, space, id string, m *session.Head) (bool, error) {
+	if m == nil || m.ExpiresAt() == 0 || !m.Visible() || o.chores.MayExpire(space, m.Vector) {
+		return false, nil
+	}
+	return hidden.Has(r, space, id, m.Vector)
+}
+
 func (o *overdueSessions) timeIsOver(r session.Reader, space, id string, m *session.Head) (bool, error) {
 	if m == nil || m.ExpiresAt() == 0 {
 		return false, nil
@@ -102,16 +112,18 @@ func (o *overdueSessions) noteRefused(space, id string, m *session.Head) {
 	o.idle.decide.Refuse(session.Due{Space: space, Session: id, Version: m.Vector})
 }
 
-// expireRefused writes the expiry of the sessions that were found overdue. Those that the node may not expire wait for
-// the core's expiry.
+// expireRefused writes the expiry of the sessions that were found overdue. Those that the node may not expire get
+// a note of package hidden.
 func (o *overdueSessions) expireRefused(ctx context.Context) (failed error) {
 	o.idle.mu.Lock()
 	refusals := o.idle.decide.Refusals()
 	o.idle.mu.Unlock()
 	for _, due := range refusals {
-		if o.chores.MayExpire(due.Space, due.Version) {
-			failed = cmp.Or(failed, o.expireBefore(ctx, &session.Command{Space: due.Space, Session: due.Session}))
+		if !o.chores.MayExpire(due.Space, due.Version) {
+			failed = cmp.Or(failed, o.keepHidden(ctx, due))
+			continue
 		}
+		failed = cmp.Or(failed, o.expireBefore(ctx, &session.Command{Space: due.Space, Session: due.Session}))
 		m, err := storeread.Value(o.reads.View, func(r session.Reader) (*session.Head, error) { return session.HeadAt(r, due.Space, due.Session) })
 		failed = cmp.Or(failed, err)
 		if err == nil && (m == nil || !due.Version.Includes(m.Vector)) {
@@ -123,19 +135,40 @@ func (o *overdueSessions) expireRefused(ctx context.Context) (failed error) {
 	return failed
 }
 
+// keepHidden moves a refusal from memory to the store.
+func (o *overdueSessions) keepHidden(ctx context.Context, due session.Due) error {
+	noted, err := storeread.Value(o.reads.View, func(r session.Reader) (bool, error) { return hidden.Has(r, due.Space, due.Session, due.Version) })
+	if err == nil && !noted {
+		err = o.node.sweepUpdate(ctx, func(tx session.Tx) error { return hidden.Note(tx, due.Space, due.Session, due.Version) })
+	}
+	if err != nil {
+		return fmt.Errorf("note that session %s is over: %w", due.Session, err)
+	}
+	o.idle.mu.Lock()
+	defer o.idle.mu.Unlock()
+	o.idle.decide.Settle(due)
+	return nil
+}
+
 // find returns the head of a session if the session is overdue, and otherwise nil.
 func (o *overdueSessions) find(space, id string) (m *session.Head, err error) {
-	var over bool
+	var noted, over bool
 	set := o.reads.ahead.Load()
 	err = o.reads.store.CachedView(func(r session.Reader, _ *readcache.View) (err error) { // each call of a turn comes here
 		r = set.Over(r)
 		if m, err = session.HeadAt(r, space, id); err == nil {
+			noted, err = o.hasNote(r, space, id, m)
+		}
+		if err == nil && !noted {
 			over, err = o.timeIsOver(r, space, id, m)
 		}
 		return err
 	})
 	if errors.Is(err, session.ErrCorrupt) { // the call itself meets the damage, and has it mended
 		return nil, nil
+	}
+	if noted {
+		return m, nil
 	}
 	if err != nil || !over || o.node.wholeness(space).Lacks() {
 		return nil, err

@@ -13,6 +13,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/views"
+	"github.com/causeway-sync/causeway/internal/sync/hidden"
 	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -124,7 +125,13 @@ func (t *txn) hold(name string) (*held, error) {
 		return nil, err
 	}
 	if h.there && h.expires != nil && !h.expires.After(t.now) { // the node has not written the expiry yet
-		h = h.overdue(t.now)
+		certain := h.unsure == 0
+		if !certain { // the sweep of an edge may have left the expiry to the core
+			if certain, err = hidden.Has(t, t.space, id, h.version); err != nil {
+				return nil, err
+			}
+		}
+		h = h.overdue(t.now, certain)
 	}
 	t.keep(name, h)
 	t.noteMissed(h)
@@ -133,8 +140,8 @@ func (t *txn) hold(name string) (*held, error) {
 
 // overdue returns what is left of a session whose deadline has come. If that is not certain, the session stays until the sweep
 // ends it, and may have all its time left.
-func (h *held) overdue(now time.Time) *held {
-	if h.unsure == 0 {
+func (h *held) overdue(now time.Time, certain bool) *held {
+	if certain {
 		return &held{id: h.id, version: h.version, expires: h.expires, parts: map[string]*part{}}
 	}
 	stays := *h

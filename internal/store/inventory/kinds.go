@@ -69,7 +69,7 @@ var Kinds = []Kind{
 	{Name: "search", Fate: Remade, Keys: []string{searchKey}},
 	{Name: "keys", Fate: Secret, Paths: []string{"trust/*.key", "trust/*.crt", "trust/settings.json", "joining.key", "vault-secret-id*"}},
 	// What describes this copy of the store, and what the node has heard of addresses, of other nodes and of providers.
-	{Name: "notes", Fate: Remade, Keys: []string{"n/commit", "n/journal", "n/padding", "n/restored/", "n/unheard", "n/erased/", "n/filled", "n/backup"},
+	{Name: "notes", Fate: Remade, Keys: []string{"n/commit", "n/journal", "n/padding", "n/hidden/", "n/restored/", "n/unheard", "n/erased/", "n/filled", "n/backup"},
 		Paths: []string{"encryption", "encryption.new", "identity", "lock", "membership", "membership.new", "peers", "trust/api", "trust/nats", "trust/seen", "trust/dismissal", "trust/provider-*.json",
 			"restoring-*", OrderFile}},
 }
