@@ -17,17 +17,29 @@ func GiveWay(tx session.Tx, f protocol.Feed, after vclock.Seq) (protocol.FeedHea
 	if err != nil || head.Seq <= after {
 		return protocol.FeedHead{Feed: f, Head: head}, err
 	}
-	c := newCutting(tx, f.Space)
-	if err := c.cut(f.Origin, after); err != nil {
+	heads, err := CutFeeds(tx, f.Space, []protocol.FeedSeq{{Feed: f, Seq: after}})
+	if err != nil {
 		return protocol.FeedHead{}, err
+	}
+	return heads[0], nil
+}
+
+// CutFeeds takes the ops behind a number out of some feeds of a space, and rebuilds the sessions that they touched. It returns
+// the heads of the feeds that were cut. The hazard of [GiveWay] applies.
+func CutFeeds(tx session.Tx, space string, after []protocol.FeedSeq) ([]protocol.FeedHead, error) {
+	c := newCutting(tx, space)
+	for _, f := range after {
+		if err := c.cut(f.Origin, f.Seq); err != nil {
+			return nil, err
+		}
 	}
 	heads, err := c.takeOut()
 	if err != nil {
-		return protocol.FeedHead{}, err
+		return nil, err
 	}
 	touched, err := c.touched()
 	if err != nil {
-		return protocol.FeedHead{}, err
+		return nil, err
 	}
-	return heads[0], rebuildAll(tx, f.Space, touched)
+	return heads, rebuildAll(tx, space, touched)
 }

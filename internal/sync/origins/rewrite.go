@@ -19,13 +19,14 @@ type Rewrite struct {
 // RewriteKind is what a [Rewrite] is for.
 type RewriteKind uint8
 
-// The kinds; see [Renew], [Reissue], [GiveWay], [uplink.Abandon] and [uplink.Uplink.DeleteSpace].
+// The kinds; see [Renew], [Reissue], [GiveWay], [uplink.Abandon], [uplink.Uplink.DeleteSpace] and [DropExpiries].
 const (
 	KindRenew RewriteKind = iota
 	KindReissue
 	KindGiveWay
 	KindGiveUp
 	KindDelete
+	KindDropExpiries
 )
 
 // Rewriter is the store of a node that changes feeds.
