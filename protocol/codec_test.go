@@ -130,6 +130,8 @@ func moreSamples() []Message {
 		NodeReport{Node: "edge-1", Away: "edge-2,edge-3", AwayHash: 7},
 		Attach{Request: 1, Node: "edge-1", Instance: "p1", Cluster: "main", Part: Part{N: 1}, Room: firstPartBytes},
 		Attached{Request: 1, Attachment: 2, Store: "core-1", Incarnation: "i1", Stores: 1, StoresRequired: 1, Partitions: 4, Batches: true},
+		ClaimAsk{Node: "edge-1", Space: "s1", Session: "lock", Key: "redis:key", By: "command", Kind: AskLock,
+			Lock: LockAsk{Step: LockCancel, Version: vclock.Of(vclock.Dot{Origin: "edge-1~a", Seq: 7}).String(), Waits: true}},
 	}
 }
 

@@ -13,6 +13,9 @@ type LockAsk struct {
 	Origin  string // under which the asker writes
 	Span    uint64 // milliseconds until the key's deadline; 0 if it has none
 	Mark    uint64 // a checksum of the key's value
+	// Waits says, with [LockCancel], that a client of the asker keeps trying for the key, and asks for a turn. Mark is 0 if the
+	// key is free at the asker.
+	Waits bool
 }
 
 // LockStep is what a node asks about a lock. Numbers are on the wire and never change meaning.

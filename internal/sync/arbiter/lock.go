@@ -43,6 +43,8 @@ type lockSlot struct {
 	Origin     vclock.Origin `json:"origin,omitempty"`
 	Seq        vclock.Seq    `json:"seq,omitempty"`
 	Sum        uint64        `json:"sum,omitempty"` // of the version, which is too large for a slot
+
+	Turns lockTurns `json:"turns,omitzero"`
 }
 
 // lockQuestion is a question about a lock, with what the core knows beside the slot.
@@ -143,17 +145,20 @@ func (s lockSlot) judge(q lockQuestion) (next lockSlot, granted bool) {
 		if mine {
 			return s, s.State == lockReserved
 		}
-		taken := running && (s.State == lockReserved || !s.seenBy(q) || s.endsEarlyAt(q))
-		until := q.now + uint64(reservationTime.Milliseconds())
-		return lockSlot{State: lockReserved, By: q.By, Node: q.Node, Until: until}, !taken && !q.behind
+		until, turns := q.now+uint64(reservationTime.Milliseconds()), s.Turns.at(q.now)
+		next = lockSlot{State: lockReserved, By: q.By, Node: q.Node, Until: until, Turns: turns.afterGrant(q.Node)}
+		return next, !s.takenFor(q) && !q.behind && turns.allows(q.Node)
 	case protocol.LockConfirm:
 		if mine && s.State == lockReserved {
-			return heldBy(q), true
+			return s.heldBy(q), true
 		}
 		return s, mine && s.State == lockHeld
 	case protocol.LockCancel:
 		if mine && s.State == lockReserved {
-			return lockSlot{State: lockFree, By: q.By}, true
+			return lockSlot{State: lockFree, By: q.By, Turns: s.Turns}, true
+		}
+		if q.Lock.Waits && (s.State != lockReserved || s.Node != q.Node) { // or the word is from before the node's turn
+			s.Turns = s.Turns.at(q.now).with(q.Node, q.Lock.Mark == 0 && !s.takenFor(q), q.now)
 		}
 		return s, true
 	case protocol.LockRenew:
@@ -162,9 +167,14 @@ func (s lockSlot) judge(q lockQuestion) (next lockSlot, granted bool) {
 		}
 		// A merge can bring back the value of a former holder, whose renewal must still fail.
 		taken := running && (s.State == lockReserved || s.Mark != q.Lock.Mark) || !s.seenBy(q)
-		return heldBy(q), !taken && !q.behind
+		return s.heldBy(q), !taken && !q.behind
 	}
 	return s, false
+}
+
+// takenFor reports whether the lock is not free, although the asker finds it so.
+func (s lockSlot) takenFor(q lockQuestion) bool {
+	return q.now < s.Until && (s.State == lockReserved || !s.seenBy(q) || s.endsEarlyAt(q))
 }
 
 // seenBy reports whether the asker has the holder's write, if the slot names one.
@@ -178,7 +188,7 @@ func (s lockSlot) endsEarlyAt(q lockQuestion) bool {
 	return q.Node != s.Node && q.generation == s.Generation && q.version.Sum() == s.Sum
 }
 
-func heldBy(q lockQuestion) lockSlot {
+func (s lockSlot) heldBy(q lockQuestion) lockSlot {
 	origin := vclock.Origin(q.Lock.Origin)
 	until := uint64(math.MaxUint64)
 	if q.Lock.Span != 0 {
@@ -186,6 +196,6 @@ func heldBy(q lockQuestion) lockSlot {
 	}
 	return lockSlot{
 		State: lockHeld, By: q.By, Node: q.Node, Until: until, Mark: q.Lock.Mark,
-		Generation: q.generation, Origin: origin, Seq: q.version.At(origin), Sum: q.version.Sum(),
+		Generation: q.generation, Origin: origin, Seq: q.version.At(origin), Sum: q.version.Sum(), Turns: s.Turns,
 	}
 }

@@ -1,6 +1,7 @@
 package arbiter
 
 import (
+	"fmt"
 	"testing"
 
 	"github.com/causeway-sync/causeway/protocol"
@@ -44,6 +45,56 @@ func TestJudgeLock(t *testing.T) {
 			next, granted := slot.judge(q)
 			if granted != s.granted {
 				t.Errorf("%s: step %d is granted: %t, want %t; the slot has %+v", name, i, granted, s.granted, slot)
+			}
+			if granted {
+				slot = next
+			}
+		}
+	}
+}
+
+// Node a holds the lock at first. Each holder releases it at once, and every asker has seen that.
+func TestNodesTakeTurnsAtALock(t *testing.T) {
+	t.Parallel()
+	type step struct {
+		does    string // "waits" for a key that it sees taken, "finds" it free and waits, or "takes"
+		node    string
+		now     uint64
+		granted bool
+	}
+	const yes, no = true, false
+	for name, steps := range map[string][]step{
+		"nobody waits": {{"takes", "a", 1, yes}, {"takes", "a", 2, yes}},
+		"in the order of arrival": {
+			{"waits", "c", 1, yes}, {"waits", "b", 2, yes}, {"waits", "c", 900, yes}, {"takes", "a", 901, no}, {"waits", "a", 902, yes},
+			{"takes", "b", 903, no}, {"takes", "c", 904, yes}, {"takes", "c", 905, no}, {"takes", "b", 906, yes}, {"takes", "a", 907, yes}, {"takes", "a", 908, yes},
+		},
+		"a node that has given up":   {{"waits", "b", 0, yes}, {"takes", "a", turnTime - 1, no}, {"takes", "a", turnTime, yes}},
+		"a long hold costs no place": {{"waits", "b", 0, yes}, {"waits", "c", 1, yes}, {"waits", "b", 1000, yes}, {"waits", "c", 1001, yes}, {"takes", "c", 2000, no}},
+		"a node that misses the release": {
+			{"waits", "b", 0, yes}, {"finds", "a", 100, yes}, {"waits", "b", 1000, yes}, {"finds", "a", 1100, yes},
+			{"takes", "a", 99 + turnTime, no}, {"waits", "b", 100 + turnTime, yes}, {"takes", "a", 101 + turnTime, yes},
+		},
+	} {
+		slot := lockSlot{State: lockHeld, Node: "a", Until: 60_000}
+		for i, s := range steps {
+			q := lockQuestion{now: s.now, version: vclock.Of(vclock.Dot{Origin: "a", Seq: vclock.Seq(i + 1)})}
+			q.Node, q.By = s.node, fmt.Sprint(i)
+			switch s.does {
+			case "waits":
+				q.Lock = protocol.LockAsk{Step: protocol.LockCancel, Waits: true, Mark: 1}
+			case "finds":
+				q.Lock = protocol.LockAsk{Step: protocol.LockCancel, Waits: true}
+			default:
+				q.Lock = protocol.LockAsk{Step: protocol.LockReserve}
+			}
+			next, granted := slot.judge(q)
+			if granted != s.granted {
+				t.Errorf("%s: step %d is granted: %t, want %t; the slot has %+v", name, i, granted, s.granted, slot)
+			}
+			if granted && s.does == "takes" {
+				q.Lock = protocol.LockAsk{Step: protocol.LockConfirm, Origin: "a", Span: 60_000}
+				next, _ = next.judge(q)
 			}
 			if granted {
 				slot = next
