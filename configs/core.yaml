@@ -213,7 +213,7 @@ audit: ""
 redis:
   listen: ""
   spaces: [default]
-  # Who grants SET NX, SETNX and MSETNX: cluster, or local. With local they also work offline in a
+  # Who grants locks, such as SET NX: cluster, or local. With local they also work offline in a
   # space that several edges write, but two nodes can grant the same lock.
   locks: cluster
 

@@ -15,6 +15,7 @@ const (
 	noArbiter = "-ERR no_arbiter"
 	null      = "$-1"
 	release   = `EVAL "if redis.call('get',KEYS[1])==ARGV[1] then return redis.call('del',KEYS[1]) end return 0" 1 %s %s`
+	redlock   = `EVAL "if redis.call('exists',KEYS[1])==1 then return 0 end redis.call('set',KEYS[1],ARGV[1],'PX',600000) return 1" 1 %s %s`
 	renew     = `EVAL "if redis.call('get',KEYS[1])==ARGV[1] then return redis.call('pexpire',KEYS[1],ARGV[2]) end return 0" 1 %s %s %d`
 )
 
@@ -56,10 +57,11 @@ func sharedSpace(t *testing.T) (cluster *e2etest.Cluster, one, two *client) {
 func TestOneSiteGetsALock(t *testing.T) {
 	t.Parallel()
 	_, one, two := sharedSpace(t)
-	for round, form := range []string{"SET k%d V NX EX 600", "SETNX k%d V", "MSETNX V%[1]d 1 k%[1]d V", "SET k%d V NX"} {
+	forms := []string{"SET k%d V NX EX 600", "SETNX k%d V", "MSETNX V%[1]d 1 k%[1]d V", "SET k%d V NX", fmt.Sprintf(redlock, "k%d", "V")}
+	for round, form := range forms {
 		for range 5 { // each round takes the lock that the last one released
 			for value, c := range map[string]*client{"a": one, "b": two} {
-				if _, err := fmt.Fprintf(c.nc, "PING\r\nGET x\r\n"+strings.ReplaceAll(form, "V", value)+"\r\n", round); err != nil {
+				if _, err := fmt.Fprintf(c.nc, "PING\r\nGET x\r\n"+strings.ReplaceAll(form, " V", " "+value)+"\r\n", round); err != nil {
 					t.Fatal(err)
 				}
 			}
@@ -127,7 +129,13 @@ func TestLocksOfASharedSpaceInACut(t *testing.T) {
 	one.want(":1", "EXPIRE cached 1000")
 	one.want("+OK", "MULTI")
 	one.want("+QUEUED", "SET counted 0 NX EX 60")
+	one.want("+QUEUED", "INCR counted")
 	one.want("+OK", "EXEC")
+	one.want("+OK", "MULTI")
+	one.want("+QUEUED", "SET free a NX EX 60")
+	one.want(noArbiter, "EXEC")
+	one.want(noArbiter, redlock, "free", "a")
+	one.want(null, "GET free")
 
 	cluster.Sites[0].Cut(true)
 	two.await("+OK", "SET released b NX")
@@ -150,6 +158,8 @@ func TestLocksThatNeedNoCore(t *testing.T) {
 		c.want("+OK", "SET drawer a NX EX 600")
 		c.want(null, "SET drawer b NX EX 600")
 		c.want(":1", renew, "drawer", "a", 900_000)
+		c.want(":1", redlock, "safe", "a")
+		c.want(":0", redlock, "safe", "b")
 	}
 
 	second := addEdge(t, cluster, "second", inShop)

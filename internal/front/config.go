@@ -47,7 +47,7 @@ func (c TLSConfig) Validate() error {
 type RedisConfig struct {
 	Listen string   `yaml:"listen" arg:"HOST:PORT" help:"listen address for Redis clients; off if not set"`
 	Spaces []string `yaml:"spaces" arg:"SPACE,..." help:"spaces that Redis clients see as databases 0, 1 and so on"`
-	Locks  string   `yaml:"locks" arg:"cluster|local" help:"who grants SET NX, SETNX and MSETNX; local also works offline in a shared space, but two nodes can then grant one lock"`
+	Locks  string   `yaml:"locks" arg:"cluster|local" help:"who grants locks, such as SET NX; local also works offline in a shared space, but two nodes can then grant one lock"`
 }
 
 // DefaultRedisConfig serves none.

@@ -2,7 +2,10 @@ module github.com/causeway-sync/causeway/integrations/redis/go
 
 go 1.27.0
 
-require github.com/redis/go-redis/v9 v9.24.1
+require (
+	github.com/bsm/redislock v0.10.0
+	github.com/redis/go-redis/v9 v9.24.1
+)
 
 require (
 	github.com/cespare/xxhash/v2 v2.3.0 // indirect

@@ -8,6 +8,7 @@ import (
 	"io"
 	"net"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -52,6 +53,8 @@ type conn struct {
 	watched     map[watchedKey]string
 	queueMemory meter
 	watchMemory meter
+
+	turnAsks sync.WaitGroup // see [conn.askForTurn]
 
 	topics      map[subject]subscription // changed under the lock of the hub
 	topicMemory meter
@@ -125,6 +128,7 @@ func (c *conn) close() {
 	c.cut(net.ErrClosed)
 	_ = c.nc.Close() // nothing is left to say
 	c.out.senders.Wait()
+	c.turnAsks.Wait()
 	c.forget()
 	c.in.giveBack()
 	for _, m := range c.meters() {
@@ -173,7 +177,7 @@ func (c *conn) pipeline(ctx context.Context, list []request) []any {
 	space := c.server.Spaces[c.space]
 	replies, err := c.together(ctx, batch{list: list})
 	if free, ok := errors.AsType[*unreservedError](err); ok {
-		replies, err = c.takeLocks(ctx, list[0], free.locks)
+		replies, err = c.takeLocks(ctx, batch{list: list[:1]}, free.locks)
 		list = list[:1]
 	}
 	if half, ok := errors.AsType[*halfDone](err); ok {
@@ -201,7 +205,7 @@ type batch struct {
 	scripts  *scripts      // nil: the list has none
 	prepared []preparedSet // for each command of the list, or nil
 
-	reservation *reservation // for the only command of the list, or nil
+	reservation *reservation // for the only command of the list, or for all of an EXEC; may be nil
 }
 
 // together carries out commands in one transaction, and returns the replies of those that were
@@ -237,7 +241,9 @@ func (c *conn) attempt(ctx context.Context, b batch, absent *absences) (replies 
 	run := func(r session.Reader, w writes.Writing) (err error) {
 		c.replies.release()
 		t = c.begin(r, w)
-		t.locks = lockWork{arbiter: c.server.Locks, store: r, reservation: b.reservation}
+		if mutates {
+			t.locks = newLockWork(c.server.Locks, r, &b)
+		}
 		replies, err = t.run(b, absent)
 		return err
 	}
@@ -258,6 +264,9 @@ func (c *conn) attempt(ctx context.Context, b batch, absent *absences) (replies 
 			c.server.hub.publish(space, string(r.args[0]), r.args[1])
 		}
 		c.confirmLocks(ctx, &t.locks, replies)
+		for _, l := range t.locks.refused {
+			c.askForTurn(ctx, l)
+		}
 		if !mutates { // a write to a lapsed key replaces it
 			c.storeLapses(ctx, space, t.lapses)
 		}
@@ -312,7 +321,7 @@ func (t *txn) run(b batch, absent *absences) ([]any, error) {
 		if b.prepared != nil {
 			t.prepared = b.prepared[i]
 		}
-		t.locks.beginCommand(i, !b.atomic && isLockCommand(r.name))
+		t.locks.command, t.locks.taking = i, false
 		reply, err := t.command(r)
 		if t.fetchFirst != nil {
 			return nil, t.fetchFirst
@@ -354,6 +363,9 @@ func (t *txn) command(r request) (any, error) {
 		return nil, errArity(r.name)
 	}
 	t.reveals = !e.writes || r.name == "getdel" || r.name == "lpop" || r.name == "rpop" // other commands set it themselves
+	if t.locks.compound != nil {
+		t.locks.compound.looking = t.running != nil && !e.writes
+	}
 	replied, used := t.replied, t.memory.used
 	reply, err := t.allOrNothing(r, e.do)
 	reserved := t.replied - replied

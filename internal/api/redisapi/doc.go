@@ -7,7 +7,7 @@
 //
 // Commands between MULTI and EXEC are carried out in one commit, and so are those of a short pipeline.
 // Package service decides what a client may do. limits.go has what a client may make the node keep.
-// locks.go has how SET NX and its kin ask the core.
+// lockrule.go says which keys are locks, and locks.go how they are taken from the core.
 //
 // # Costs
 //

@@ -22,6 +22,7 @@ func (t *txn) kind(key []byte) (string, *held, error) {
 	}
 	t.noteLapse(h, at)
 	kind, err := t.kindOf(h, at)
+	t.locks.noteLookup(key, at, kind, h.parts[at.part])
 	return kind, h, err
 }
 

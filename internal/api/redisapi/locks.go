@@ -17,9 +17,9 @@ import (
 	"github.com/causeway-sync/causeway/protocol"
 )
 
-// SET NX, SETNX and MSETNX take locks, unless they are in a transaction or a script. If the node does not decide in the
-// space, the core reserves each key before the write and confirms it afterwards. Package arbiter has the rules. The
-// node's store alone says that a key exists, so a client that is refused can read the holder's value.
+// lockrule.go says which keys are locks. If the node does not decide in the space, the core reserves each such key before
+// the write and confirms it afterwards. Package arbiter has the rules. The node's store alone says that a key exists, so a
+// client that is refused can read the holder's value.
 //
 // A lock is marked in its part. A command that changes the deadline of a marked key is answered only after the core has
 // confirmed the new deadline. Any other write, such as the DEL that releases the lock, syncs as usual.
@@ -35,6 +35,8 @@ type LockArbiter interface {
 const (
 	// lockWait is how long a command waits for the writes of other nodes to a lock.
 	lockWait = 2 * time.Second
+	// turnsWait is how long it waits while such writes keep arriving, because other nodes have their turns.
+	turnsWait = 10 * time.Second
 	// The pauses between two questions about a lock double from the first to the last.
 	firstLockPause = 4 * time.Millisecond
 	lastLockPause  = 250 * time.Millisecond
@@ -52,17 +54,16 @@ type lock struct {
 	ask protocol.ClaimAsk // without the step and the asker; its mark is 0 if the key is no lock now
 }
 
-// unreservedError ends a transaction without effect, because its first command needs the core for these free keys.
+// unreservedError ends a transaction without effect, because its first command, or all of an EXEC, needs the core for these free keys.
 type unreservedError struct{ locks []lock }
 
 func (*unreservedError) Error() string { return errUnreserved.Error() }
 func (*unreservedError) Unwrap() error { return errUnreserved }
 
-// reservation is what the core has reserved for one command.
+// reservation is what the core has reserved for one command, script or transaction.
 type reservation struct {
-	by       string          // names the command at the core
-	locks    map[string]lock // by key; a lock is removed once it is written
-	complete bool            // all keys of the command are reserved
+	by    string          // names the command at the core
+	locks map[string]lock // by key; a lock is removed once it is written
 }
 
 // lockWork is what a transaction keeps for locks.
@@ -70,12 +71,14 @@ type lockWork struct {
 	arbiter     LockArbiter    // nil: locks are plain keys
 	store       session.Reader // without the guard of the client's rights
 	reservation *reservation   // may be nil
+	compound    *compoundLocks // nil unless the batch is a script or an EXEC, and there is an arbiter
 
 	command int  // the index of the present command in its batch
-	mayTake bool // the present command is a lock command that was sent alone
-	taking  bool // its keys are free, and it writes them as locks
+	taking  bool // it was sent alone, and writes its keys as locks
 
-	written []writtenLock // for the core to confirm after the commit
+	found   map[string]bool // locks that were taken already; true if a command with NX was refused
+	written []writtenLock   // for the core to confirm after the commit
+	refused []lock          // for [conn.askForTurn]
 }
 
 // writtenLock is a lock that a command has taken or renewed.
@@ -85,10 +88,13 @@ type writtenLock struct {
 	step    protocol.LockStep
 }
 
-func isLockCommand(name string) bool { return name == "set" || name == "setnx" || name == "msetnx" }
-
-func (w *lockWork) beginCommand(index int, mayTake bool) {
-	w.command, w.mayTake, w.taking = index, mayTake && w.arbiter != nil, false
+// newLockWork returns the state for one attempt at a batch that writes.
+func newLockWork(arbiter LockArbiter, store session.Reader, b *batch) lockWork {
+	w := lockWork{arbiter: arbiter, store: store, reservation: b.reservation}
+	if arbiter != nil && (b.atomic || b.scripts != nil) {
+		w.compound = &compoundLocks{looking: true} // for the keys of WATCH
+	}
+	return w
 }
 
 // lockMark ties the mark of a lock to its value, so that a key which gets another value is a plain key again.
@@ -102,42 +108,58 @@ func (p *part) currentMark() int64 {
 	return p.Lock
 }
 
-// beginLocks is called before a command writes keys because they are free. It returns [unreservedError] if the core has to
-// be asked first.
-func (t *txn) beginLocks(keys ...[]byte) error {
+// claimLocks returns nil if the node may write some keys as locks, and [unreservedError] if the core has to be asked first.
+func (t *txn) claimLocks(locks map[string]createdKey) error {
 	w := &t.locks
-	if !w.mayTake {
+	if len(locks) == 0 {
 		return nil
 	}
-	if w.reservation != nil && w.reservation.complete {
-		for _, key := range slices.Sorted(maps.Keys(w.reservation.locks)) {
-			w.written = append(w.written, writtenLock{lock{key: key}, w.command, protocol.LockConfirm})
+	keys := slices.Sorted(maps.Keys(locks)) // in one order, so that two commands do not wait for each other
+	if w.reservation.covers(keys) {
+		w.written = slices.DeleteFunc(w.written, func(l writtenLock) bool { return slices.Contains(keys, l.key) })
+		for _, key := range keys {
+			w.written = append(w.written, writtenLock{lock{key: key}, locks[key].command, protocol.LockConfirm})
 		}
-		w.taking = true
 		return nil
 	}
 	owns, err := w.arbiter.OwnsSpace(w.store, t.space)
 	if owns || err != nil {
-		w.taking = owns
 		return err
 	}
-	free := map[string]lock{}
+	need := &unreservedError{}
 	for _, key := range keys {
-		l, err := t.readLock(string(key))
+		l, err := t.readLock(key)
 		if err != nil {
 			return err
 		}
-		if err := t.may(&held{id: l.ask.Session}, patchOf(key, map[string]any{"string": ""})); err != nil {
-			t.noteRefusal(placeOf(l.key).session, err) // a client without the right must not keep others waiting
+		if err := t.mayLock(l); err != nil {
+			t.noteRefusal(placeOf(key).session, err)
 			return err
 		}
-		free[l.key] = l
-	}
-	need := &unreservedError{}
-	for _, key := range slices.Sorted(maps.Keys(free)) { // in one order, so that two commands do not wait for each other
-		need.locks = append(need.locks, free[key])
+		if w.compound != nil {
+			before := w.compound.before[placeOf(key).session]
+			l.ask.Session, l.ask.Lock.Version, l.ask.Lock.Mark = before.id, before.version.String(), 0
+		}
+		need.locks = append(need.locks, l)
 	}
 	return need
+}
+
+// covers reports whether all keys are reserved. r may be nil.
+func (r *reservation) covers(keys []string) bool {
+	return r != nil && !slices.ContainsFunc(keys, func(key string) bool { return r.locks[key].ask.Key == "" })
+}
+
+// mayLock returns an error if the client may not write a lock. Such a client must not keep others waiting.
+func (t *txn) mayLock(l lock) error {
+	return t.may(&held{id: l.ask.Session}, patchOf([]byte(l.key), map[string]any{"string": ""}))
+}
+
+// noteTaken notes that a command with NX is refused because a key exists.
+func (w *lockWork) noteTaken(key []byte, p *part) {
+	if w.arbiter != nil && p.currentMark() != 0 {
+		put(&w.found, string(key), true)
+	}
 }
 
 // noteRenewal notes that the present command changes the deadline of a key, if its part holds a lock. p may be nil.
@@ -148,15 +170,28 @@ func (t *txn) noteRenewal(key []byte, p *part) {
 	}
 }
 
-// finishLocks reads the written locks as the transaction leaves them, and keeps those that the core has to confirm.
+// finishLocks ends a transaction. It reads the locks as the transaction leaves them, and keeps those that the core has to confirm,
+// and those that the client was refused. A script that has read a lock and written nothing counts as refused.
 func (t *txn) finishLocks() error {
 	w := &t.locks
-	if len(w.written) == 0 {
-		return nil
+	if err := t.takeCreated(); err != nil || len(w.written)+len(w.found) == 0 {
+		return err
 	}
 	owns, err := w.arbiter.OwnsSpace(w.store, t.space)
 	if err != nil {
 		return err
+	}
+	for key, nx := range w.found {
+		if owns || !nx && t.undo.writes > 0 {
+			continue
+		}
+		l, err := t.readLock(key)
+		if err != nil {
+			return err
+		}
+		if l.ask.Lock.Mark != 0 && t.mayLock(l) == nil {
+			w.refused = append(w.refused, l)
+		}
 	}
 	for i := range w.written {
 		if w.written[i].lock, err = t.readLock(w.written[i].key); err != nil {
@@ -190,22 +225,28 @@ func (t *txn) readLock(key string) (lock, error) {
 	return l, nil
 }
 
-// takeLocks carries out a lock command whose keys were free. While the core refuses, the command runs again, because the
-// holder's write is on its way.
-func (c *conn) takeLocks(ctx context.Context, r request, free []lock) (replies []any, err error) {
-	res := &reservation{by: rand.Text(), locks: map[string]lock{}}
-	defer c.cancelReservation(ctx, res)
+// takeLocks carries out a command, a script or a transaction whose locks were free. While the core refuses, the batch runs again,
+// because the holder's write is on its way.
+func (c *conn) takeLocks(ctx context.Context, b batch, free []lock) (replies []any, err error) {
+	b.reservation = &reservation{by: rand.Text(), locks: map[string]lock{}}
+	defer c.cancelReservation(ctx, b.reservation)
 	wait := newLockWaiter()
-	for {
-		if err := c.reserveLocks(ctx, res, free); err != nil {
+	for reservedOnce := false; ; {
+		refused, err := c.reserveLocks(ctx, b.reservation, free)
+		if err != nil {
 			return nil, err
 		}
-		if !res.complete {
+		if refused != nil {
+			c.askForTurn(ctx, *refused)
+			wait.noteVersion(refused.ask.Lock.Version)
+		}
+		if refused != nil || reservedOnce { // a script may name other keys each time
 			if err := wait.pause(ctx); err != nil {
 				return nil, err
 			}
 		}
-		replies, err = c.together(ctx, batch{list: []request{r}, reservation: res})
+		reservedOnce = reservedOnce || refused == nil
+		replies, err = c.together(ctx, b)
 		again, ok := errors.AsType[*unreservedError](err)
 		if !ok {
 			return replies, err
@@ -214,20 +255,19 @@ func (c *conn) takeLocks(ctx context.Context, r request, free []lock) (replies [
 	}
 }
 
-// reserveLocks reserves keys until the core refuses one.
-func (c *conn) reserveLocks(ctx context.Context, res *reservation, free []lock) error {
+// reserveLocks reserves keys until the core refuses one, and returns that one or nil.
+func (c *conn) reserveLocks(ctx context.Context, res *reservation, free []lock) (refused *lock, _ error) {
 	for _, l := range free {
 		if _, reserved := res.locks[l.key]; reserved {
 			continue
 		}
 		granted, err := c.askLock(ctx, l, protocol.LockReserve, res.by)
 		if !granted {
-			return err
+			return &l, err
 		}
 		res.locks[l.key] = l
 	}
-	res.complete = true
-	return nil
+	return nil, nil
 }
 
 // cancelReservation gives back the keys that were reserved and not written. If that fails, the reservations run out.
@@ -297,19 +337,31 @@ func (c *conn) askLock(ctx context.Context, l lock, step protocol.LockStep, by s
 }
 
 // lockWaiter paces the questions of one command.
-type lockWaiter struct{ next, waited time.Duration }
+type lockWaiter struct {
+	next          time.Duration
+	waited, quiet time.Duration // in all, and since the lock's session last changed
+	version       string        // of that session
+}
 
 func newLockWaiter() *lockWaiter { return &lockWaiter{next: firstLockPause} }
 
-// pause waits before the next question. It returns errLockUnknown once the pauses add up to [lockWait].
+// noteVersion lets the wait begin anew if another node's write has arrived.
+func (w *lockWaiter) noteVersion(version string) {
+	if version != w.version {
+		w.next, w.quiet, w.version = firstLockPause, 0, version
+	}
+}
+
+// pause waits before the next question. It returns errLockUnknown once the pauses add up to [lockWait] or [turnsWait].
 func (w *lockWaiter) pause(ctx context.Context) error {
-	if w.waited >= lockWait {
+	if w.quiet >= lockWait || w.waited >= turnsWait {
 		return errLockUnknown
 	}
 	if lifecycle.Sleep(ctx, w.next) != nil {
 		return context.Cause(ctx)
 	}
 	w.waited += w.next
+	w.quiet += w.next
 	w.next = min(2*w.next, lastLockPause)
 	return nil
 }

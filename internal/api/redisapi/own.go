@@ -143,7 +143,7 @@ func (c *conn) exec(ctx context.Context) any {
 	}
 	selected := c.space
 	c.space = space
-	replies, err := c.together(ctx, batch{list: keys, atomic: true, before: func(t *txn) error {
+	b := batch{list: keys, atomic: true, before: func(t *txn) error {
 		for w, then := range watched {
 			in := t
 			if w.db != t.db {
@@ -155,7 +155,11 @@ func (c *conn) exec(ctx context.Context) any {
 			}
 		}
 		return nil
-	}})
+	}}
+	replies, err := c.together(ctx, b)
+	if free, ok := errors.AsType[*unreservedError](err); ok {
+		replies, err = c.takeLocks(ctx, b, free.locks)
+	}
 	c.space = selected
 	if errors.Is(err, errChanged) {
 		return noArray{}

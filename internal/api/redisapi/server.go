@@ -74,6 +74,7 @@ type Server struct {
 	hub     hub
 	views   viewCache
 	cursors cursors
+	wanted  wantedLocks
 
 	scriptCache scriptCache
 	scriptTurns scriptTurns

@@ -212,7 +212,11 @@ func set(t *txn, args [][]byte) (any, error) {
 			return nil, err
 		}
 	}
-	if s.nx && p != nil || s.xx && p == nil {
+	if s.nx && p != nil {
+		t.locks.noteTaken(key, p)
+		return before, nil
+	}
+	if s.xx && p == nil {
 		return before, nil
 	}
 	if s.nx {
@@ -220,6 +224,7 @@ func set(t *txn, args [][]byte) (any, error) {
 			return nil, err
 		}
 	}
+	t.locks.noteString(key, args[1], p == nil)
 	if s.expiry == "KEEPTTL" && p != nil {
 		until = t.deadlineOf(h, placeOf(string(key)))
 	}
@@ -269,6 +274,7 @@ func msetnx(t *txn, args [][]byte) (any, error) {
 	var keys [][]byte
 	for i := 0; i < len(args); i += 2 {
 		if _, p, err := t.get(args[i], ""); err != nil || p != nil {
+			t.locks.noteTaken(args[i], p)
 			return 0, err
 		}
 		keys = append(keys, args[i])
@@ -349,6 +355,7 @@ func incrbyfloat(t *txn, args [][]byte) (any, error) {
 	if err != nil {
 		return nil, err
 	}
+	t.locks.noteCounter(args[0])
 	return b, t.put(args[0], b)
 }
 
@@ -419,6 +426,7 @@ func add(sign int64, by bool) command {
 		if err != nil {
 			return nil, err
 		}
+		t.locks.noteCounter(args[0])
 		name, mine := p.Added.of(t.origin)
 		mine += tally(sign * n)
 		change := map[string]any{"added": tallies{name: mine}}

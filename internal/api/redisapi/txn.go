@@ -183,6 +183,7 @@ func (t *txn) noteMissed(h *held) {
 }
 
 func (t *txn) keep(name string, h *held) {
+	t.locks.noteSession(name, h)
 	t.heldBytes += h.size + entryBytes
 	if t.held == nil || t.heldBytes > keptBytes {
 		t.held, t.heldBytes = map[string]*held{}, h.size+entryBytes
@@ -252,6 +253,7 @@ func (t *txn) get(key []byte, want string) (*held, *part, error) {
 			return nil, nil, err
 		}
 	}
+	t.locks.noteLookup(key, at, kind, p)
 	switch {
 	case want != "" && kind != kindNone && kind != want:
 		return nil, nil, errWrongType
