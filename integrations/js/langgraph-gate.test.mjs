@@ -320,3 +320,17 @@ test("an approval that was read as expired does not wait until that is stored", 
   await session.closeApproval("c", "dropped");
   assert.match(await told({}), /was cancelled/);
 });
+
+test("a change does not reach a later call with its id in a subgraph", async (t) => {
+  class Twice extends Cashier {
+    async _generate(messages) {
+      const made = messages.filter(({ type }) => type === "tool").length, tool_calls = made < 2 ? [{ id: "c", name: "refund", args: { euros: 5 + made } }] : [];
+      return { generations: [{ text: "", message: new AIMessage({ content: "", tool_calls }) }] };
+    }
+  }
+  const bank = bankOf(t, { asks: saysApprove });
+  await bank.ask(bank.around({ compile: () => bank.agent([], /** @type {any} */ ({ model: new Twice({}) })).graph }), "Twice.");
+  await bank.decide({ 5: 2 });
+  await bank.decide({ 6: "approve" });
+  assert.deepEqual([await bank.outcomes(), bank.paid], [["5 handed 2", "6 handed 6"], [2, 6]]);
+});

@@ -432,3 +432,21 @@ def test_a_handler_learns_of_an_approval_that_has_expired_before_its_turn_ended(
     with served(name, handler, resumes=True):
         bank.chat.append({"id": "q", "role": "user", "content": "Order it."})
         assert bank.answer() == "expired"
+
+
+def test_a_change_does_not_reach_a_later_call_with_its_id_in_a_subgraph(name: str) -> None:
+    class Twice(Model):
+        def reply(self, messages: list[Any]) -> dict[str, Any]:
+            made = sum(one.type == "tool" for one in messages)
+            return {
+                "content": "",
+                "tool_calls": [{"name": "refund", "args": {"euros": 5 + made}, "id": "c"}][made // 2 :],
+            }
+
+    bank = Bank(name, asks=lambda: interrupt("Refund?") == "approve")
+    outer = StateGraph(MessagesState).add_node("money", create_agent(Twice(prompts=[]), [bank.refund]))
+    with bank.asked(outer.add_edge(START, "money").compile(checkpointer=bank.saver), "Twice."):
+        bank.decide({5: 2})
+        until(lambda: len(bank.chat.approvals()) == 2)
+        bank.chat.decide(bank.chat.approvals()[1]["call"], "approve")
+        assert (bank.outcomes(), bank.paid) == ({5: ("handed", 2), 6: ("handed", 6)}, [2, 6])

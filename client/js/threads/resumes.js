@@ -157,10 +157,12 @@ function resultsFor(root, pause, stopped) {
  */
 export function applyChanges(values, asks) {
   for (const { ask, approval } of asks.filter((one) => ["plain", "gate"].includes(one.ask.form) && one.approval.decision?.verdict === "change")) {
-    const caller = messagesIn(Object.values(values)).findLast((one) => one.tool_calls?.some(({ id }) => isAbout(ask, one.id ?? "", id)));
+    const callers = messagesIn(Object.values(values)).filter((one) => one.tool_calls?.some(({ id }) => id === ask.toolCall));
+    const caller = callers.findLast((one) => isAbout(ask, one.id ?? "", ask.toolCall));
     if (!caller) continue;
     const change = (call) => (call.id === ask.toolCall ? { ...call, args: allowedArguments(approval) } : call);
     setFields(caller, { tool_calls: caller.tool_calls.map(change) });
+    if (caller !== callers.at(-1)) continue; // the model has used the id again, and the sent calls are the later ones
     for (const call of sendsIn(values[TASKS]).flatMap(callsIn)) Object.assign(call, change(call));
   }
 }

@@ -194,6 +194,8 @@ def apply_changes(checkpoint: Checkpoint, asks: Asked) -> None:
     for ask, approval in asks.items():
         if ask.form in ("plain", "gate") and verdict_of(approval) == "change":
             own = [one for one in callers if not ask.caller or name_of(one.id or "") == name_of(ask.caller)][-1:]
-            for call in (*own[0].tool_calls, *sent) if own else ():
+            # A model may use the id again. The sent calls are those of the last message that has the id.
+            last = [one for one in callers if any(call["id"] == ask.tool_call for call in one.tool_calls)][-1:]
+            for call in (*own[0].tool_calls, *(sent if own == last else ())) if own else ():
                 if call["id"] == ask.tool_call:
                     call["args"] = arguments_to_run(approval)
