@@ -36,8 +36,9 @@ class Allowance(StrEnum):
     GUARDRAIL = "not paid: the program's guardrail rejects the call"
     UNKNOWN = "unknown: a program died after the decision"
     HANDED = "not paid: a program without the gate died after the decision"
+    UNSEEN = "handed: a program of an SDK died after a call was stopped, and only the call's result was left"
     CANNOT_TELL = "failed: the program's own interrupt names no call, or rejects the answer"
-    HELD = "paid, and still open: the call has no gate, and another call of its run has failed"
+    HELD = "paid, and still open: another call of the run has failed; the record has the grant if there is a gate"
     TWICE_AFTER_DEATH = "twice: a program without the gate died"
     TWICE_IN_CUT = "twice: two sites ran a tool without a claim, and a link was cut"
     LOST = "not asked: the program died with the model's call"
@@ -188,7 +189,8 @@ class Verdict:
             self.require(Law.LATE, not self.is_overdue(approval, granted), str(given))
         on_record = any(state_of(approval) in ("ran", "unknown", "handed") for approval in approvals)
         states = [state_of(approval) for approval in approvals]
-        is_held = self.failed and self.shape.guard == "none" and states == ["open"] and "failure" not in approvals[0]
+        is_held = self.failed and states == ["open"] and "failure" not in approvals[0]
+        is_held = is_held and (self.shape.guard == "none" or "granted" in approvals[0])
         self.require(Law.OFF_RECORD, on_record, f"{given} is {states}", (Allowance.HELD, is_held))
 
     def is_barred(self, arguments: Json) -> bool:
@@ -222,7 +224,13 @@ class Verdict:
             case "unknown":
                 self.require(Law.UNTRUE, False, detail, (Allowance.UNKNOWN, self.died_after(decisions, outcome)))
             case "handed":
-                self.require(Law.UNTRUE, decisions and (not gated or "tool" not in approval), detail)
+                is_unseen = not self.shape.asks and not entries and self.died_after(decisions, outcome)
+                self.require(
+                    Law.UNTRUE,
+                    decisions and (not gated or "tool" not in approval),
+                    detail,
+                    (Allowance.UNSEEN, is_unseen),
+                )
             case "refused":
                 self.require(Law.UNTRUE, any(decision.verdict == "refuse" for decision in decisions), detail)
             case "expired":

@@ -59,9 +59,12 @@ class Plan:
     weather: Weather
 
     @property
-    def has_deaths(self) -> bool:
+    def patience(self) -> int:
+        """The seconds after which a program takes a silent one for dead. On a busy machine, a twin can be slow."""
         steps = {step.split()[0] for steps in self.rounds for step in steps}
-        return self.weather.kills or any(call.death for call in self.calls) or bool(steps & set(DEATHS))
+        if not (self.weather.kills or any(call.death for call in self.calls) or steps & set(DEATHS)):
+            return 600
+        return 15 if "twin" in steps else 2
 
     def lines(self) -> list[str]:
         how = ("in one message" if self.together else "one after the other") + ", with reused ids" * self.reuses_ids

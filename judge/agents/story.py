@@ -15,7 +15,6 @@ from judge.system import PATIENCE, NoVerdictError
 
 QUIET = 0.8  # seconds without news after which a story goes on. It shapes the story, and judges nothing
 NUDGE = 1.0  # seconds between the calls of a program whose decided approval stays open
-PATIENCE_OF_PROGRAMS = {True: 2, False: 600}  # seconds until a silent program counts as dead, by Plan.has_deaths
 CHANGES: dict[str, Json] = {"change": {"euros": 7}, "invalid": {"euros": "20,50"}}
 TOO_LATE = ("approval_ended", "already_decided")
 
@@ -72,7 +71,7 @@ class Story:
             "session": self.session,
             "label": f"seed={self.plan.seed}",
             "agent": f"agent-{site}",
-            "patience": PATIENCE_OF_PROGRAMS[self.plan.has_deaths],
+            "patience": self.plan.patience,
             "limit": LIMIT,
         }
         self.worker.start(self.facts, life, program)
