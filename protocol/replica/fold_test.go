@@ -323,6 +323,30 @@ func TestCutIntoAFold(t *testing.T) {
 	}
 }
 
+// TestOpsThatWaitedForForgottenOpsAreFolded: an op waits for its causes, and these arrive as a fold, with the erasure that
+// had seen them all. Nothing of the op that waited is kept.
+func TestOpsThatWaitedForForgottenOpsAreFolded(t *testing.T) {
+	t.Parallel()
+	core, a, b := newPeer(t, "core~1"), newPeer(t, "a~1"), newPeer(t, "b~1")
+	core.must("s", session.OpenSession{}, "")
+	a.pull(core, 100)
+	a.must("s", say("one"), "")
+	if _, err := b.ingest(a.frame(feed("a~1"), 1, 100)); err != nil {
+		t.Fatal(err)
+	}
+	core.pull(a, 100)
+	core.forget("s")
+	b.pull(core, 100)
+	b.purge()
+	if f := b.frame(feed("a~1"), 1, 100); f.Folded != 1 {
+		t.Errorf("frame is %+v, want the op folded", f)
+	}
+	want, _ := core.digest()
+	if got, totals := b.digest(); got != want || totals.Waiting != 0 {
+		t.Errorf("%+v, digest %x, want %x", totals, got[:4], want[:4])
+	}
+}
+
 // partlyForgotten gives a node that wrote five ops, and a core node that has folded the second
 // and the third of them.
 func partlyForgotten(t *testing.T) (core, a *peer) {

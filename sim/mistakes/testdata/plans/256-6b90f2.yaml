@@ -1,0 +1,455 @@
+# Written by the simulator.
+drawn: true
+name: ""
+shows: ""
+length: 2m56.71057058s
+settle: 4m
+required: 0
+messages: true
+window: 3
+wide: 1
+mixed: 30
+tool_calls: 3
+timing: {}
+nodes:
+  - {core: core-1, drift: 14.75ppm}
+  - {core: core-2, drift: 38.25ppm}
+  - {core: core-3, drift: 6ppm}
+  - {edge: edge-1, drift: -13.75ppm, compress: true}
+  - {edge: edge-2, spaces: ["*"], drift: -5.75ppm, ntp: true, join: 8.233375498s, compress: true}
+  - {edge: edge-3, spaces: ["*"], drift: 33.25ppm}
+links:
+  default: {delay: 1.049936ms, jitter: 874.134µs, loss: 0.8096904070249355%, burst: {enter: 0.15108247103460082%, leave: 32.373303348348537%, bad: 67.87029785017296%, good: 0%}, reorder: 2.9094047723604535%, corrupt: 1.851302821426415%}
+time: {poll: 8.127310427s, servers: [{name: ntp-1, delay: 55.116001ms, jitter: 6.816587ms, loss: 6.753032779221163%}, {name: ntp-2, delay: 65.655997ms, jitter: 49.807541ms, loss: 15.02760436856585%}]}
+workload: {clients: 4, sessions: 2, every: 649.230631ms, batch: 2, spaces: [default, store-42], until: 21.821956538s, roam: 9.441960534921504%, same: 47.62568023103311%, keyed: 93.46730504190749%, core: 39.84056648184495%, after: 100%, mix: {append: 50, edit: 60, redact: 1, patch: 15, insert: 4, move: 3, erase: 1, read: 12}, at_cores: true, nodes: [edge-3]}
+calls:
+  - {at: 76.099028ms, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 125.937672ms, client: typist2, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 195.431675ms, client: typist3, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 231.289646ms, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 558ms, always: true}]}
+  - {at: 247.357268ms, client: typist2, node: core-3, text: s0, space: default, keyed: true, retries: [{after: 3.3s, always: true}, {after: 12.188s, always: true}]}
+  - {at: 323.470245ms, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 372.753637ms, client: typist2, node: core-3, text: s0, space: default, keyed: true, retries: [{after: 4.09s, node: edge-1}, {after: 11.556s}]}
+  - {at: 437.517662ms, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 485.450017ms, client: typist3, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 485.75871ms, client: typist3, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 791.223714ms, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 858.607104ms, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 870.544113ms, client: typist3, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 929.879964ms, client: typist2, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 949.201157ms, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 965.676503ms, client: typist0, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 3.194s}, {after: 7.929s}]}
+  - {at: 1.003383501s, client: typist3, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1.109025149s, client: typist3, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 4.328s}, {after: 7.361s}]}
+  - {at: 1.176981389s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 1.310016199s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1.313551535s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 1.316503873s, client: typist2, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 1.394374979s, client: typist3, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 961ms}, {after: 2.491s, always: true}]}
+  - {at: 1.487194983s, client: typist3, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1.504487246s, client: typist3, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1.513590551s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1.532399896s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1.546957332s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1.560907337s, client: typist2, node: core-3, text: s0, space: default, keyed: true, retries: [{after: 2.433s}]}
+  - {at: 1.570690876s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 1.596767554s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.294s, node: core-1}, {after: 8.931s}]}
+  - {at: 1.64740737s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1.7880887s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1.803386038s, client: typist2, node: core-3, text: s0, space: default, keyed: true, retries: [{after: 6.27s, node: core-1}]}
+  - {at: 1.840996218s, client: typist3, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1.908807631s, client: typist2, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 2.021447242s, client: typist0, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 8.004s, node: core-1}, {after: 13.093s}]}
+  - {at: 2.035587837s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 2.079090208s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 2.272433131s, client: typist3, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 2.355233176s, client: typist2, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 2.369465938s, client: typist3, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 2.457444824s, client: typist2, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 2.647513618s, client: typist2, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 2.740582204s, client: typist2, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 2.781058011s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.44s}]}
+  - {at: 2.815608986s, client: typist3, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 2.841309047s, client: typist2, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 2.963826782s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 3.045395208s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 3.151440649s, client: typist2, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 3.158156942s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 3.349574264s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.189s}]}
+  - {at: 3.354219668s, client: typist2, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 3.36531188s, client: typist2, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 5.631s, node: core-3}, {after: 13.222s}]}
+  - {at: 3.504444841s, client: typist3, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.876s}, {after: 9.915s, always: true}]}
+  - {at: 3.576869332s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 3.604340584s, client: typist2, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 3.608762155s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 3.60950199s, client: typist3, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 1.441s, node: edge-3}, {after: 6.283s}]}
+  - {at: 3.661117312s, client: typist3, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 3.672688683s, client: typist3, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.98s}, {after: 9.912s}]}
+  - {at: 3.740542412s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 3.984546778s, client: typist2, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 3.985440641s, client: typist1, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 2.34s}, {after: 4.464s, always: true}]}
+  - {at: 3.987836467s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 4.015516865s, client: typist3, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 4.155249277s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 4.251094375s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 4.27334146s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 4.344621491s, client: typist2, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 4.372296448s, client: typist3, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 4.464533509s, client: typist3, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.131s}, {after: 12.768s}]}
+  - {at: 4.530350103s, client: typist3, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 4.533885389s, client: typist3, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 5.144s, node: core-3}]}
+  - {at: 4.693622453s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 4.720563245s, client: typist1, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 6.762s}, {after: 14.755s, always: true}]}
+  - {at: 4.727047685s, client: typist2, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 4.780098766s, client: typist2, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.447s}, {after: 4.324s, always: true}]}
+  - {at: 4.840976531s, client: typist2, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 4.916314253s, client: typist2, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 4.923933609s, client: typist3, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 4.977834841s, client: typist3, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 4.979795874s, client: typist3, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 4.982468549s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 5.005578636s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.029927785s, client: typist2, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.030313817s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.071065901s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.080360181s, client: typist2, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.085099679s, client: typist2, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 6.233s, node: edge-1}, {after: 9.015s, node: edge-1}]}
+  - {at: 5.115833725s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 5.165564217s, client: typist2, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.180758668s, client: typist3, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.248169054s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 5.277284955s, client: typist2, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 5.291421625s, client: typist3, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.914s, always: true}, {after: 9.881s}]}
+  - {at: 5.329261607s, client: typist0, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 3.299s}, {after: 8.607s, always: true}]}
+  - {at: 5.347732434s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.414365903s, client: typist3, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 106ms, node: edge-1}]}
+  - {at: 5.429714466s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 5.433967885s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.450802053s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.46976471s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 5.49317627s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.477s, node: core-3, always: true}]}
+  - {at: 5.517345123s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 5.555665282s, client: typist3, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 5.592923102s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.79s, node: core-1}]}
+  - {at: 5.653698164s, client: typist3, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 5.699326298s, client: typist3, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.709024212s, client: typist3, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.825436868s, client: typist2, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.842752648s, client: typist0, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 2.898s, node: edge-3}]}
+  - {at: 5.852086265s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 5.943979832s, client: typist2, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.98444651s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.999614094s, client: typist2, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 6.032715803s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 6.103775225s, client: typist3, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 6.115502988s, client: typist2, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 7.558s, node: edge-3}, {after: 11.208s, node: edge-2}]}
+  - {at: 6.137515494s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 6.148536746s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 6.175166467s, client: typist2, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 6.228940837s, client: typist3, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 6.301691707s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 6.400177399s, client: typist2, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.469s, always: true}]}
+  - {at: 6.550445968s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 6.568115092s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 6.613949839s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 6.64291061s, client: typist2, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 7.088s, node: core-1}]}
+  - {at: 6.655423595s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 6.751708573s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 6.803353808s, client: typist3, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 6.839544007s, client: typist3, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 6.84247406s, client: typist1, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 2.537s}]}
+  - {at: 6.870018562s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 6.895735215s, client: typist3, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 6.899362928s, client: typist0, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 198ms, always: true}, {after: 6.384s, node: core-1}]}
+  - {at: 6.919522093s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 6.965852284s, client: typist3, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 6.982057698s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 7.032727386s, client: typist0, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 4.298s, node: core-2}, {after: 6.44s}]}
+  - {at: 7.162691429s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 7.177702867s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 7.17981171s, client: typist3, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 7.200895555s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 7.231683254s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 7.363980965s, client: typist0, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 3.576s}]}
+  - {at: 7.376049613s, client: typist3, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 7.383269974s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 7.409088377s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.87s}]}
+  - {at: 7.414121365s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 7.508887238s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 7.518844042s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 7.646174569s, client: typist2, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 1.33s, always: true}]}
+  - {at: 7.811582585s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.991s, node: edge-3}]}
+  - {at: 7.8385734s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 7.883602821s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 7.919000212s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 7.974202128s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 8.0165062s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 8.052702323s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 8.187666619s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 8.199343277s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 8.261973294s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.303s, always: true}]}
+  - {at: 8.272852315s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 8.280190104s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 8.318097334s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 8.32093819s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 8.531598724s, client: typist3, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 8.54325267s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 8.614783491s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 8.661274336s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 8.728174203s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 8.770860043s, client: typist3, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 8.773554516s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 8.813510234s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 8.862895091s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 8.908932428s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.474s, node: edge-3}, {after: 8.298s}]}
+  - {at: 8.952589981s, client: typist1, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 5.16s}, {after: 9.051s, node: edge-2}]}
+  - {at: 9.182845762s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 9.19016041s, client: typist3, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 9.267765191s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 9.314778213s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 9.464682915s, client: typist3, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 9.467968979s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 9.500968713s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 9.523883143s, client: typist3, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 9.603590369s, client: typist3, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 9.623750419s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 9.649611869s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 9.797970795s, client: typist3, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 9.854502563s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 9.988145937s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.71s}, {after: 8.968s, node: edge-3, always: true}]}
+  - {at: 9.995935804s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 10.141635035s, client: typist2, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 4.599s, always: true}, {after: 13.687s}]}
+  - {at: 10.152969615s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 10.206092451s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.503s}, {after: 6.58s, node: edge-2, always: true}]}
+  - {at: 10.330415072s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 10.364369001s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 10.36986286s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 10.37237313s, client: typist3, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 10.405115228s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 10.423090366s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 10.446902666s, client: typist3, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 10.464938233s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 10.46756583s, client: typist3, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 6.244s, always: true}]}
+  - {at: 10.496353018s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 10.55376948s, client: typist3, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 10.710766972s, client: typist3, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 10.768900807s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 10.790184714s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 10.823897706s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 10.859418566s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.729s}, {after: 13.323s}]}
+  - {at: 10.863378528s, client: typist3, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 10.962866598s, client: typist3, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 5.499s}, {after: 12.272s, always: true}]}
+  - {at: 11.078279357s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 11.080969137s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 11.14076224s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.273s, always: true}]}
+  - {at: 11.160023315s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 11.196174111s, client: typist0, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 3.529s, always: true}, {after: 9.85s}]}
+  - {at: 11.222181733s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 11.265508631s, client: typist0, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 4.14s, always: true}]}
+  - {at: 11.284907179s, client: typist3, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 1.402s, node: edge-3}]}
+  - {at: 11.293567447s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 11.605197104s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 11.617073364s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 11.628356806s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 11.690306592s, client: typist3, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 11.73789348s, client: typist3, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.41s, always: true}]}
+  - {at: 11.772422987s, client: typist3, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.842s, node: core-2, always: true}, {after: 9.175s, node: core-1}]}
+  - {at: 11.792080495s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 11.832825697s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 11.850101007s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 11.91294293s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 11.957030901s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 11.971320139s, client: typist3, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 12.083487347s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 12.141446946s, client: typist0, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 3.899s}]}
+  - {at: 12.164736227s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.224s}, {after: 16.284s, always: true}]}
+  - {at: 12.214710642s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 12.251008302s, client: typist3, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 12.263250127s, client: typist0, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 12.446543043s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 12.576139365s, client: typist3, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 7.328s}, {after: 9.768s}]}
+  - {at: 12.579811831s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 12.604984054s, client: typist3, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 12.69286913s, client: typist3, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 12.783437029s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 12.808014897s, client: typist3, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 12.847446298s, client: typist3, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.243s}]}
+  - {at: 12.937808141s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.598s}, {after: 3.229s}]}
+  - {at: 12.962536983s, client: typist3, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 12.964814935s, client: typist1, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 3.064s}]}
+  - {at: 12.9668769s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 13.020582784s, client: typist0, node: core-1, text: s0, space: default, keyed: true, retries: [{after: 1.427s, node: edge-3}]}
+  - {at: 13.071474626s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 13.097375411s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 13.18696479s, client: typist0, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 13.197610421s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 298ms, node: edge-2}, {after: 5.322s}]}
+  - {at: 13.423260736s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 13.605999412s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 13.6953344s, client: typist3, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 13.833745279s, client: typist1, node: core-1, text: s0, space: default, keyed: true}
+  - {at: 14.055879176s, client: typist2, node: core-3, text: s0, space: default, keyed: true, retries: [{after: 3.45s, always: true}, {after: 4.75s, node: edge-2}]}
+  - {at: 14.059980774s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 14.072250319s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 14.11709221s, client: typist1, node: core-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 14.172790592s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 14.183560946s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.442s, always: true}]}
+  - {at: 14.199011585s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 14.247969583s, client: typist3, node: edge-3, text: s0, space: default, keyed: true, retries: [{after: 6.956s, always: true}, {after: 12.048s, node: core-1, always: true}]}
+  - {at: 14.266438697s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.599s}]}
+  - {at: 14.322870373s, client: typist3, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 14.433658154s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 14.47640407s, client: typist3, node: edge-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 669ms}, {after: 6.176s}]}
+  - {at: 14.484082602s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 14.576752011s, client: typist3, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 14.633525356s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.852s, node: core-1}]}
+  - {at: 14.696379193s, client: typist3, node: edge-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 14.7028826s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 14.747144909s, client: typist2, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 14.758163495s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.734s}, {after: 8.826s, node: edge-2}]}
+  - {at: 14.777257201s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.078s}]}
+  - {at: 14.834801394s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 14.838446464s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 14.854351573s, client: typist0, node: core-3, text: s0, space: default, keyed: true, retries: [{after: 4.532s}, {after: 13.364s, node: edge-2, always: true}]}
+  - {at: 14.856782206s, client: typist3, node: edge-3, text: s0, space: default, keyed: true}
+  - {at: 14.934514838s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 14.953438968s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 15.02041709s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.475s, node: core-3}, {after: 8.402s, node: core-3}]}
+  - {at: 15.045489222s, client: typist3, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 15.04736643s, client: typist1, node: core-2, text: s0, space: default, keyed: true, retries: [{after: 906ms}, {after: 2.258s, node: core-2}]}
+  - {at: 15.200398152s, client: typist3, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 15.213248062s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.785s, node: edge-1}]}
+  - {at: 15.305260722s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.469s, node: core-2, always: true}]}
+  - {at: 15.442246027s, client: typist3, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 15.542215776s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 15.625552691s, client: typist3, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 15.634626593s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 15.695435194s, client: typist0, node: core-3, text: s0, space: default, keyed: true, retries: [{after: 4.348s}, {after: 12.207s, node: core-3}]}
+  - {at: 15.852192388s, client: typist3, node: core-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.348s}, {after: 12.959s}]}
+  - {at: 15.923701223s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 15.960082413s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 15.961893948s, client: typist2, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 15.99964012s, client: typist1, node: core-2, text: s0, space: default, keyed: true}
+  - {at: 16.020861754s, client: typist3, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 16.039622438s, client: typist3, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 16.072542649s, client: typist3, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 16.166961402s, client: typist3, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 16.176884558s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 16.495221251s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 16.52814607s, client: typist3, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 16.536180347s, client: typist2, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 16.67177102s, client: typist2, node: core-3, text: s0, space: default, keyed: true, retries: [{after: 4.982s}]}
+  - {at: 16.711481204s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 16.717738145s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 16.718060813s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 16.758132444s, client: typist1, node: core-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 16.891979047s, client: typist3, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 16.936921357s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 16.980736514s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 17.143716868s, client: typist3, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 17.167596705s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 17.169281691s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 17.191541003s, client: typist1, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 8.608s, node: edge-1}, {after: 16.721s, node: edge-2}]}
+  - {at: 17.284523996s, client: typist3, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 17.288803419s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 17.325166389s, client: typist2, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 17.532032542s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 17.595792317s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.473s}]}
+  - {at: 17.597322467s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 17.604140632s, client: typist3, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 17.611882618s, client: typist3, node: core-3, text: s0, space: default, keyed: true, retries: [{after: 1.89s}]}
+  - {at: 17.713352802s, client: typist3, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 17.838585713s, client: typist3, node: core-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.866s, always: true}, {after: 12.99s}]}
+  - {at: 17.862092937s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 17.873228622s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 17.932354335s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.748s, always: true}]}
+  - {at: 17.941217769s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 17.965754251s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 17.972933568s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 18.003757208s, client: typist3, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 18.063635045s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 18.093141313s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 18.104932661s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 18.117347267s, client: typist3, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 18.124313666s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 18.151852036s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 18.160497782s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 18.178717025s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 18.274524398s, client: typist2, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 18.355985153s, client: typist2, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 18.388785044s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 18.550129686s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.03s}, {after: 13.371s}]}
+  - {at: 18.569646871s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 18.70920299s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 18.727184311s, client: typist3, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 18.79494699s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 18.8396838s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 18.86386057s, client: typist3, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 18.888054553s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 18.927583976s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 18.930517968s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 18.959392932s, client: typist2, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 18.959486417s, client: typist3, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 1.554s, always: true}]}
+  - {at: 19.025698199s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 19.056961098s, client: typist3, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 19.128257875s, client: typist3, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 19.188886839s, client: typist2, node: core-3, text: s0, space: default, keyed: true, retries: [{after: 6.605s}]}
+  - {at: 19.201030918s, client: typist3, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 19.20630179s, client: typist2, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 19.222888123s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 19.398139361s, client: typist3, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 19.598800235s, client: typist3, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 19.612747853s, client: typist3, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 19.688356501s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.869s}, {after: 8.8s}]}
+  - {at: 19.789411552s, client: typist3, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 19.847815783s, client: typist3, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 19.876892553s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 19.958437044s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 19.978014109s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 19.983320833s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 20.00022758s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 20.031379623s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.73s}, {after: 13.623s, node: core-1, always: true}]}
+  - {at: 20.035898264s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 20.050194305s, client: typist3, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.696s}]}
+  - {at: 20.201458049s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 20.256045913s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 20.257227789s, client: typist3, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 20.355868586s, client: typist3, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 20.450494602s, client: typist0, node: core-3, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.401s}]}
+  - {at: 20.507796318s, client: typist3, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.011s, always: true}, {after: 13.327s}]}
+  - {at: 20.555573932s, client: typist3, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 6.307s, always: true}, {after: 12.462s, always: true}]}
+  - {at: 20.593081376s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 20.654792565s, client: typist3, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 20.741682071s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 20.758616659s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 20.781236435s, client: typist2, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 20.900710082s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 20.949739247s, client: typist2, node: core-3, text: s0, space: default, keyed: true, retries: [{after: 7.026s}]}
+  - {at: 21.021466876s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 21.087244691s, client: typist2, node: core-3, text: s0, space: default, keyed: true, retries: [{after: 634ms}]}
+  - {at: 21.1184602s, client: typist2, node: core-3, text: s0, space: default, keyed: true, retries: [{after: 3.741s, node: core-3}, {after: 5.143s}]}
+  - {at: 21.185926372s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 21.236775399s, client: typist0, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 21.304370762s, client: typist3, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 21.351434977s, client: typist2, node: core-3, text: s0, space: default, target: 1, keyed: true}
+  - {at: 21.367000697s, client: typist2, node: core-3, text: s0, space: default, keyed: true}
+  - {at: 21.425697035s, client: typist0, node: core-3, text: s0, space: default, keyed: true, retries: [{after: 4.825s}]}
+  - {at: 21.547115807s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.285s, always: true}]}
+  - {at: 21.591802387s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 21.733978363s, client: typist3, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 4.496s}]}
+faults:
+  - {at: 1.539607965s, for: 1.185909292s, clog: {nodes: [core-1, core-2, core-3, edge-3]}}
+  - {at: 1.924162719s, for: 10.792946702s, crash: {nodes: [core-1]}}
+  - {at: 3.769619638s, for: 1.24693975s, lose_synced: {nodes: [edge-3], ago: 1.524767145s}}
+  - {at: 3.769619638s, for: 21.24693975s, slow_disk: {nodes: [edge-3], by: 2.138518852s}}
+  - {at: 6.325257365s, for: 3.289311798s, partition: {nodes: [core-1, edge-1, edge-3]}}
+  - {at: 6.733104973s, for: 2.729517863s, wipe: {nodes: [edge-2], ago: 32.393422785s, silent: true}}
+  - {at: 7.178611436s, for: 8.766675785s, partition: {nodes: [core-3, edge-2]}}
+  - {at: 7.782127687s, for: 3.530430435s, partition: {nodes: [core-2, edge-1, edge-2, edge-3]}}
+  - {at: 12.172791225s, for: 2.504446544s, crash: {nodes: [core-3]}}
+  - {at: 14.585002262s, for: 936.489443ms, partition: {nodes: [core-1, core-2, core-3, edge-1, edge-2], direction: from}}
+  - {at: 20.399235912s, for: 141.573439ms, fsync_error: {nodes: [edge-1]}}
+  - {at: 20.917996888s, for: 9.848333682s, stream_loss: {nodes: [core-2], count: 67, cut: true}}
+  - {at: 1m38.919056788s, retire: {nodes: [edge-3]}}
+  - {at: 2m31.282105622s, for: 54.304192971s, partition: {nodes: [edge-1]}}
+  - {at: 2m31.536031914s, for: 9.556193544s, revoke: {nodes: [edge-1]}}
+expect: {converge: true}
