@@ -36,6 +36,7 @@ type WaitingSession struct {
 
 	Approvals     []session.Approval `json:"approvals,omitempty"`      // those without an outcome
 	MoreApprovals bool               `json:"more_approvals,omitempty"` // the page had no room for all; see [Session.Approvals]
+	WaitsFor      string             `json:"waits_for,omitempty"`      // an edge that is away, and without which a call cannot be claimed
 }
 
 // WaitingSessions lists the sessions that wait for a person, oldest first, in all spaces that the token may read.

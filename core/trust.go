@@ -104,7 +104,7 @@ func (c *Core) openAdministration() {
 	c.admin = admin.New(admin.Config{Own: c.own, Data: c.cfg.Data, ClusterName: c.cfg.ClusterName, Cores: c.cfg.Nodes(),
 		Bus: c.bus, Ledger: c.ledger, Seen: c.seen, Connected: c.gate.Connected, Addresses: c.addresses, RootKey: c.rootKey,
 		Regions: c.regions.Status, Standings: c.regions.Standings, Abroad: c.regions.Connected, Spaces: c.spaces, Edges: c.reports.Edges,
-		Degrade: c.node.Degrade, Audit: c.access.Audit(), Log: c.log})
+		HandOver: c.node.HandOver, Statement: deciders{c}.statement, Degrade: c.node.Degrade, Audit: c.access.Audit(), Log: c.log})
 	c.vouchers = &voucherSigner{node: c.node, issuer: c.own.Issuer}
 	c.relay = &relay.Relay{Store: c.vouchers, Own: c.own, Bus: c.bus, Ledger: c.ledger, Quotas: c.quotas, Edge: c.gate.Node, Regions: c.regions,
 		Revocation: c.access.Revocation, Retired: c.admin.Retired, Restored: c.node.Restored, Dropped: c.node.MessageDropped,
@@ -176,10 +176,4 @@ func (c *Core) requestOnceLinked(ctx context.Context, subject string, data []byt
 			return answer, err
 		}
 	}
-}
-
-// barred is [trust.Ledger.Barred].
-func (c *Core) barred(edge, space string) (yes bool) {
-	c.ledger.Read(func(b *trust.Ledger) { yes = b.Barred(edge, space) })
-	return yes
 }

@@ -17,6 +17,7 @@ func (id *identity) recordsMoved() {
 	id.access.RecordsMoved()
 	id.applyDismissal()
 	id.followCores()
+	id.node.RecheckSpaces()
 	retired := false
 	id.news.records.Read(func(b *trust.Ledger) { retired = b.Retired(id.own.Certificate()) })
 	if retired && id.node.Retire() {

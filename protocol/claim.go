@@ -24,9 +24,14 @@ type ClaimAsk struct {
 	Strict  bool   // the asker refuses [ClaimRegional]
 	After   string // the clearing since which the key stands for another call; may be empty
 	Kind    AskKind
-	Author  string // the edge that wrote the call while it was cut off; empty if none did, and in a takeover
+	Author  string // the edge that decides the call because it wrote it; empty if none does, and in a takeover
 	Heads   string // with [AskGiveUp]: the last op of each feed of the asker in the space, with commas between them
 	Remind  string // set by the home of the space: another region is only to pass the question on to this edge
+
+	Written  uint64   // with Author: the time of the call's op
+	CoreCall bool     // the asker has the call, and its op leaves the decision to the core
+	Standing Standing // in a question about a space
+	Keeper   string   // with [AskHandOver]
 
 	Lock LockAsk // with [AskLock]
 }
@@ -38,10 +43,23 @@ type AskKind uint8
 const (
 	AskCall     AskKind = 0 // who runs a tool call
 	AskLock     AskKind = 1 // who gets a lock
-	AskForSpace AskKind = 2 // whether the asker owns a space that it has not written
-	AskAsWriter AskKind = 3 // whether the asker owns a space that it writes
+	AskForSpace AskKind = 2 // whether the asker owns a space that it does not write by name
+	AskAsWriter AskKind = 3 // whether the asker owns a space that it writes by name
 	AskGiveUp   AskKind = 4 // the owner gives a space up; Over is the At of the answer that named it the owner
 	AskConsent  AskKind = 5 // the asker will not decide this claim without the core
+	// AskHandOver is an operator's. The core takes over all that the edge Author decides in the space, and the edge Keeper
+	// is to own the space. Both may be empty.
+	AskHandOver AskKind = 6
+)
+
+// Standing is what an edge's own store says of a space that it asks about. Numbers are on the wire and never change meaning.
+type Standing uint8
+
+// The standings.
+const (
+	StandingUnknown Standing = 0 // Shim for 0.8.0: an owner of that release, or one whose claims from then may be unsent
+	StandingLacks   Standing = 1 // the edge does not decide there
+	StandingHolds   Standing = 2 // the edge decides there; after its upgrade it sends Heads once
 )
 
 // SpaceVerdict answers a question about a space. Numbers are on the wire and never change meaning.
@@ -82,6 +100,7 @@ type ClaimTold struct {
 	Failed  bool   // the result is an error
 	Waits   string // the edge without which the core cannot decide; it may help to ask again soon
 	Space   SpaceVerdict
+	Heads   string // with [SpaceYours]: the ops that a new owner needs first, in the form of [ClaimAsk].Heads
 
 	// Shim for 0.8.0: Lock is true in each answer about a lock. Without it, an edge of that release ignores the answer.
 	Lock bool
@@ -103,8 +122,9 @@ func checkClaimAsk(m ClaimAsk) error {
 	return cmp.Or(checkLockAsk(m), name(m.Node, "node"), name(m.Space, "space"), name(m.Session, "session"),
 		need(m.Key != "" && m.By != "", "key or by"), plainText(m.Key, session.MaxToolBytes, "key"),
 		plainText(m.By, session.MaxActorBytes, "by"), plainText(m.Over, maxDotBytes, "over"), need(m.At <= maxMillis, "at"),
-		need(m.Kind <= AskConsent, "kind"), plainText(m.Author, maxDotBytes, "author"), plainText(m.Remind, maxDotBytes, "remind"),
-		most(len(m.Heads), MaxHeadsBytes, "heads"), need(validHeads(m.Heads), "heads"))
+		need(m.Kind <= AskHandOver, "kind"), plainText(m.Author, maxDotBytes, "author"), plainText(m.Remind, maxDotBytes, "remind"),
+		most(len(m.Heads), MaxHeadsBytes, "heads"), need(validHeads(m.Heads), "heads"), need(m.Written <= maxMillis, "written"),
+		need(m.Standing <= StandingHolds, "standing"), plainText(m.Keeper, maxDotBytes, "keeper"))
 }
 
 func validHeads(heads string) bool {
@@ -122,6 +142,7 @@ func checkClaimTold(m ClaimTold) error {
 		plainText(m.By, session.MaxActorBytes, "by"), plainText(m.Node, maxDotBytes, "node"),
 		plainText(m.Claim, maxDotBytes, "claim"), need(m.At <= maxMillis, "at"),
 		plainText(m.Waits, maxDotBytes, "waits"), need(m.Space <= SpaceReserved, "space"),
+		most(len(m.Heads), MaxHeadsBytes, "heads"), need(validHeads(m.Heads), "heads"),
 		most(len(m.Result), session.MaxMessageBytes, "result"), need(len(m.Result) == 0 || json.Valid(m.Result), "result"))
 }
 

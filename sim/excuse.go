@@ -6,7 +6,6 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/views"
-	"github.com/causeway-sync/causeway/internal/sync/arbiter"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/sim/check"
 	"github.com/causeway-sync/causeway/sim/ledger"
@@ -70,11 +69,12 @@ func (w *world) excuseBehind(n *node, space string, first vclock.Dot) bool {
 	return true
 }
 
-// excuseGrant reports whether the core may grant an executor what it has granted to others, and counts that. The slot
-// must have expired or been lost between the grants, and the executor must have asked a core node that could not know.
-func (w *world) excuseGrant(by string, others []string) bool {
+// excuseGrant reports whether the core may grant an executor what it has granted to another, and counts that. The slot
+// must have been lost between the grants, with the streams or after a disk. And the executor must have asked a core node
+// that could not know.
+func (w *world) excuseGrant(mine, other grant) bool {
 	x := &w.executing
-	if !x.unknown[by] || slices.ContainsFunc(others, func(other string) bool { return x.lapses[other] == x.lapses[by] }) {
+	if !x.unknown[mine.by] || x.lapses[other.by] == x.lapses[mine.by] {
 		return false
 	}
 	w.facts["claim_after_its_slot"]++
@@ -82,14 +82,20 @@ func (w *world) excuseGrant(by string, others []string) bool {
 	return true
 }
 
-// excuseDecider reports whether a call may be granted twice although one grant was made without the core, and counts that.
-// An edge must have lost what it had stored, or a region what it knew of the owner. Cuts and crashes are no excuse.
-func (w *world) excuseDecider() bool {
-	forgot := func(n *node) bool {
-		return n.core == nil && (n.fell != 0 || n.clone != nil || n.rottedIn(topic{"default", toolsName})) || n.placed != w.firstMap
+// excuseDecider reports whether a call may be granted twice although an edge made one grant without the core, and counts
+// that. The edge must have lost what it had stored, or been revoked, or an operator must have handed its calls over. Cuts,
+// crashes, a new home and changes of the grants are no excuse. New streams are one only for a grant of the core that a
+// later owner has not got. The first of the grants is the later one.
+func (w *world) excuseDecider(grants ...grant) bool {
+	excused := func(g grant) bool {
+		if taken, byCore := w.executing.slots[g.by]; byCore && !g.alone { // a new owner could not find this grant
+			return taken.area.slotOf(taken.subject).lapses > w.executing.lapses[g.by] && g.at != grants[0].at && grants[0].alone
+		}
+		edge := w.byLane[g.at.name]
+		unstated := !w.grants.certified && w.cores[0].lostTools() // the only core node may have lost the statement
+		return g.alone && (edge.lostTools() || g.at != edge || edge.wasRevoked() || w.grants.handed[edge.name] || unstated)
 	}
-	lost := func(a *area) bool { return a.slotOf(arbiter.SpaceSlot("default")).lapses > 0 }
-	if !slices.ContainsFunc(w.nodes, forgot) && !slices.ContainsFunc(w.areas, lost) {
+	if !slices.ContainsFunc(grants, excused) {
 		return false
 	}
 	w.facts["claim_decider_forgotten"]++
@@ -97,10 +103,25 @@ func (w *world) excuseDecider() bool {
 	return true
 }
 
+// lostTools reports whether a fault may have taken a part of the executors' session from the node's disk.
+func (n *node) lostTools() bool {
+	return n.fell != 0 || n.clone != nil || n.rottedIn(topic{"default", toolsName})
+}
+
+func (n *node) wasRevoked() bool {
+	return n.w.grants.certified && (n.member.revoked || n.member.number > 1)
+}
+
+// mayHaveLostClaim reports whether the claim of a node may be missing at a core node for good, or again. holder may be nil.
+func (w *world) mayHaveLostClaim(holder *node) bool {
+	return holder != nil && (holder.lostTools() || holder.name != holder.lane || holder.wasRevoked()) ||
+		slices.ContainsFunc(w.cores, (*node).lostTools)
+}
+
 // noteUnknown notes for excuseGrant that a core node is asked to which the network has brought no competing claim.
 // The excuse is refused if the node's store shows such a claim all the same.
 func (n *node) noteUnknown(ask protocol.ClaimAsk) {
-	if !n.core.caughtUp() || n.disk.holds.HasRival(ask) {
+	if !(arbiterHost{n: n}).Ready() || n.disk.holds.HasRival(ask) {
 		return
 	}
 	n.look(func(r session.Reader) error {

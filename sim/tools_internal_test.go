@@ -73,10 +73,50 @@ func TestDefaultClaimsUnderCuts(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got.Failed() || got.Facts["claim_decider_forgotten"] > 0 {
+		if got.Failed() || got.Facts["claim_decider_forgotten"] > 0 && got.Facts["space_handed_over"] == 0 {
 			t.Errorf("seed %d: problems %+v, facts %v", seed, got.Problems, got.Facts)
 		}
 		for _, name := range []string{"claim_by_decider", "claim_without_core", "claim_granted", "decider_reminded"} {
+			facts[name] += int(got.Facts[name])
+		}
+	}
+	for name, count := range facts {
+		if count == 0 {
+			t.Errorf("%s never happened: %v", name, facts)
+		}
+	}
+	t.Log(facts)
+}
+
+// Spares, withdrawals and hand-overs meet new streams, a restored core, and an edge that stays away.
+func TestDecidersUnderChanges(t *testing.T) {
+	t.Parallel()
+	facts := map[string]int{}
+	for seed := range uint64(12) {
+		rng := plan.Rand(seed, "changes")
+		at := func() time.Duration { return time.Duration(rng.Int64N(int64(50 * time.Second))) }
+		p := toolPlan()
+		p.Length, p.ToolCalls = time.Minute, 60
+		cores := []string{"core-1", "core-2", "core-3"}
+		if seed%2 == 0 {
+			p.Nodes, cores = p.Nodes[2:], cores[2:]
+		}
+		for _, edge := range []string{"edge-1", "edge-2", "edge-3"} {
+			p.Faults = append(p.Faults, plan.Fault{Kind: plan.Partition, At: at(), For: time.Second + at()/2, Nodes: []string{edge}})
+		}
+		p.Faults = append(p.Faults, [...]plan.Fault{
+			{Kind: plan.StreamAway, At: at()},
+			{Kind: plan.Restore, At: 5*time.Second + at(), For: time.Second, Ago: 3 * time.Second, Nodes: cores},
+			{Kind: plan.Partition, At: at(), For: time.Minute, Nodes: []string{"edge-1"}},
+		}[seed%3])
+		got, err := Run(p, seed, Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got.Failed() {
+			t.Errorf("seed %d: problems %+v", seed, got.Problems)
+		}
+		for _, name := range []string{"claim_by_decider", "space_owned", "space_withdrawn", "space_handed_over"} {
 			facts[name] += int(got.Facts[name])
 		}
 	}

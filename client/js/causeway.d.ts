@@ -622,6 +622,8 @@ export interface WaitingSession {
   approvals?: Approval[];
   /** The page had no room for all of them. */
   more_approvals?: boolean;
+  /** An edge that is away, and without which the call of an approval cannot be claimed. */
+  waits_for?: string;
 }
 
 /** A tool call or a question that a person has to decide. */

@@ -358,6 +358,12 @@ func clusterMemberCommands() commandGroup {
 			offline does so when it connects.`,
 		examples: []string{"causeway cluster withdraw till-7 store-43 --data core-1"},
 	}, {
+		name: "handover", args: "SPACE", run: clusterHandOver, summary: "Change which node decides the claims and locks of a space",
+		details: `A space belongs to the only edge that may write it by name. --to names the edge that keeps it among several.
+			With neither --from nor --to, no edge keeps it.`,
+		warning:  "With --from, a call that the absent edge has run may run again. Preview the effect with --dry-run.",
+		examples: []string{"causeway cluster handover store-42 --to till-7 --data core-1"},
+	}, {
 		name: "retire", args: "NAME", run: clusterRetire, summary: "Revoke a node after it has sent all its writes",
 		warning:  "The node stops accepting writes, and then leaves the cluster. Preview the effect with --dry-run.",
 		examples: []string{"causeway cluster retire till-7 --data core-1"},

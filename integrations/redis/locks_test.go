@@ -142,7 +142,7 @@ func TestLocksOfASharedSpaceInACut(t *testing.T) {
 	one.await("b", "GET lapsing")
 }
 
-// An edge grants locks in a cut if it owns the space, or if its locks are local. The core does not grant an owner's locks.
+// An edge grants locks in a cut if it owns the space, or if its locks are local. Other nodes then get none in the owner's space.
 func TestLocksThatNeedNoCore(t *testing.T) {
 	t.Parallel()
 	cluster, _, _ := sharedSpace(t)
@@ -169,4 +169,28 @@ func TestLocksThatNeedNoCore(t *testing.T) {
 	second.want(null, "SET drawer c NX")
 	cluster.Sites[2].Cut(false)
 	owner.want(noArbiter, renew, "drawer", "a", 1_000_000)
+}
+
+// While the owner of a space is connected, an office gets locks there too, and never one that the owner has.
+func TestOwnerSharesItsLocks(t *testing.T) {
+	t.Parallel()
+	cluster := e2etest.NewCluster(t, 0)
+	owner := addEdge(t, cluster, "shop", func(cfg *edge.Config) { cfg.Spaces = []string{"default"} })
+	office := addEdge(t, cluster, "office", func(*edge.Config) {})
+	owner.await("+OK", "SET drawer shop NX EX 600")
+	office.await(null, "SET drawer office NX EX 600")
+	office.await("+OK", "SET report office NX EX 600")
+	owner.want(null, "SET report shop NX EX 600")
+	office.want(":1", renew, "report", "office", 900_000)
+	owner.want(":1", renew, "drawer", "shop", 900_000)
+	for i := range 20 {
+		got := make(chan string, 1)
+		go func() { got <- owner.do("SET race-%d shop NX EX 600", i) }()
+		if here, there := office.do("SET race-%d office NX EX 600", i), <-got; (here == "+OK") == (there == "+OK") {
+			t.Errorf("lock %d: the office gets %s and the shop %s, want one OK", i, here, there)
+		}
+	}
+	cluster.Sites[0].Cut(false)
+	office.want(noArbiter, "SET later office NX")
+	owner.await("+OK", "SET later shop NX")
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store"
+	"github.com/causeway-sync/causeway/internal/sync/arbiter"
 	"github.com/causeway-sync/causeway/internal/sync/clusterid"
 	"github.com/causeway-sync/causeway/internal/sync/sweep"
 	"github.com/causeway-sync/causeway/protocol"
@@ -25,7 +26,8 @@ const (
 )
 
 // copiedPrefixes are those of the records about spaces and the cluster that an increment has, all of them each time.
-var copiedPrefixes = []string{forksPrefix, session.VoucherPrefixAll, session.UnvouchedPrefixAll, clusterid.RecordKey, sweep.UpgradedKey}
+var copiedPrefixes = []string{forksPrefix, session.VoucherPrefixAll, session.UnvouchedPrefixAll, clusterid.RecordKey, sweep.UpgradedKey,
+	arbiter.StatementPrefix}
 
 // personalPrefixes are those of the records about the node that an increment has, all of them each time. The node makes
 // its other records again, or learns them from the core.

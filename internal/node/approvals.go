@@ -15,6 +15,7 @@ import (
 
 // approvalLister lists the approvals of a session, and the sessions that wait for a person.
 type approvalLister struct {
+	role    Role
 	reads   *storeReads
 	files   *filekeeper.Keeper
 	overdue *overdueSessions

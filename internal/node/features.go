@@ -9,10 +9,11 @@ func (n *Node) connectFeatures() {
 	n.expiredKeys = expiredKeys{reads: reads, clockDispute: n.ClockDispute}
 	n.vouchers = voucherKeeper{reads: reads, acks: n.acks, files: n.files, signers: n.cfg.VoucherSigners, node: n}
 	n.awayNodes = awayNodes{role: n.role, coreIsAway: func() bool { return n.uplink.isDetached() }}
+	n.spaceDeciders = spaceDeciders{name: n.cfg.Name, owned: n.ownership, ask: n.askClaim}
 	n.changeFeeds = changeFeeds{role: n.role, reads: reads, hub: &n.hub, started: n.started, node: n}
 	n.labelSearch = labelSearch{role: n.role, reads: reads, node: n}
 	n.exportLister = exportLister{reads: reads, labels: &n.labelSearch, away: &n.awayNodes, node: n}
 	n.erasureReporter = erasureReporter{name: n.cfg.Name, role: n.role, reads: reads, node: n}
-	n.approvalLister = approvalLister{reads: reads, files: n.files, overdue: &n.overdue, clock: n.clock, node: n}
+	n.approvalLister = approvalLister{role: n.role, reads: reads, files: n.files, overdue: &n.overdue, clock: n.clock, node: n}
 	n.deadlines = approvalDeadlines{name: n.cfg.Name, chores: n.chores, reads: reads, node: n}
 }

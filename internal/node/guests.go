@@ -35,6 +35,9 @@ func (n *Node) Carry(space string) (bool, error) {
 		return false, nil
 	}
 	_, err := n.guests.enter(space) // and never leaves
+	if err == nil {
+		n.ownership.noteGrant(space)
+	}
 	return err == nil, err
 }
 

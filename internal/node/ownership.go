@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store"
@@ -29,7 +30,8 @@ const (
 type ownership struct {
 	node     *Node
 	attached atomic.Bool
-	writes   sync.Map               // has the spaces that the edge has written since its start, or is about to write
+	settled  sync.Map               // by space, the last [arbiter.Settled] that tells anything
+	granted  sync.Map               // has the spaces that the certificate has gained since the start
 	consents chan protocol.ClaimAsk // closed by nobody
 	bell     lifecycle.Bell         // rings when due or all has changed
 
@@ -49,9 +51,45 @@ func newOwnership(n *Node) *ownership {
 	return &ownership{node: n, consents: make(chan protocol.ClaimAsk, consentsWaiting), bell: lifecycle.NewBell(), due: map[string]dueSpace{}}
 }
 
-// cutOff reports whether the node is an edge that knows that it does not reach its core.
-func (o *ownership) cutOff() bool {
-	return isLinkedEdge(o.node.role) && (!o.attached.Load() || o.node.breaker.Open())
+// decidesCalls reports whether the calls that the node writes in a space are its own to decide: it is an edge that knows
+// that it does not reach its core, or the space is its own. A wrong guess makes a claim wait, but grants nothing twice.
+func (o *ownership) decidesCalls(space string) bool {
+	if !isLinkedEdge(o.node.role) {
+		return false
+	}
+	if !o.attached.Load() || o.node.breaker.Open() {
+		return true
+	}
+	if settled := o.lastSettled(space); settled != arbiter.Unanswered {
+		return settled.Own()
+	}
+	_, named := ownershipHost{Node: o.node}.Keeps(space)
+	return named
+}
+
+func (o *ownership) lastSettled(space string) arbiter.Settled {
+	last, _ := o.settled.Load(space)
+	settled, _ := last.(arbiter.Settled)
+	return settled
+}
+
+// givenUp reports whether the core knows that the edge decides nothing in a closed space. If not, the edge tells it.
+func (o *ownership) givenUp(space string) bool {
+	if settled := o.lastSettled(space); settled == arbiter.Foreign || settled == arbiter.Awaited {
+		return true
+	}
+	o.settleSoon(space)
+	return false
+}
+
+func (o *ownership) settleSoon(space string) {
+	o.change(func() { o.due[space] = dueSpace{reminded: o.due[space].reminded} })
+}
+
+// noteGrant notes a space that the edge carries for good from now on.
+func (o *ownership) noteGrant(space string) {
+	o.granted.Store(space, true)
+	o.settleSoon(space)
 }
 
 // notice follows the attachment. After an attach all spaces are due, because the core may have lost its streams.
@@ -66,23 +104,13 @@ func (o *ownership) notice(f protocol.Fact) {
 	}
 }
 
-// noteWrite tells the core, once, that the edge writes a space.
-func (o *ownership) noteWrite(space string) {
-	if !isLinkedEdge(o.node.role) {
-		return
-	}
-	if _, known := o.writes.Load(space); !known {
-		o.writes.Store(space, true)
-		o.change(func() { o.due[space] = dueSpace{reminded: o.due[space].reminded} })
-	}
-}
-
 // remind takes the question of another node that waits for this edge.
 func (o *ownership) remind(ask protocol.ClaimAsk) {
-	if keeps, _ := (ownershipHost{Node: o.node}).Keeps(ask.Space); !keeps || ask.Kind != protocol.AskCall {
+	wantsConsent := ask.Kind == protocol.AskCall || ask.Kind == protocol.AskLock
+	if !wantsConsent || ask.Author == "" && !o.lastSettled(ask.Space).Own() {
 		o.change(func() { o.due[ask.Space] = dueSpace{reminded: true} })
 	}
-	if ask.Kind == protocol.AskCall {
+	if wantsConsent {
 		select {
 		case o.consents <- ask:
 		default:
@@ -196,12 +224,14 @@ func (o *ownership) markAllIfDue() {
 }
 
 func (o *ownership) settle(ctx context.Context, edge arbiter.Edge, space string, due dueSpace) {
-	_, writes := o.writes.Load(space)
-	settled, err := edge.Settle(space, writes, due.reminded)
+	settled, err := edge.Settle(space, due.reminded || o.lastSettled(space) == arbiter.Leaving)
+	if settled != arbiter.Unanswered {
+		o.settled.Store(space, settled)
+	}
 	if err != nil && ctx.Err() == nil {
 		o.node.cfg.Log.Warn("owner of a space not settled", slog.String("space", space), slog.Any("error", err))
 	}
-	if settled {
+	if settled.Done() {
 		return
 	}
 	due.at = time.Now().Add(arbiter.RetryAfter(due.failures))
@@ -226,7 +256,19 @@ func (h ownershipHost) Update(do func(session.Tx) error) error {
 func (h ownershipHost) Wall() uint64 { return h.clock.Now().Wall }
 
 func (h ownershipHost) Keeps(space string) (keeps, named bool) {
-	return h.configured(space) && !h.readOnly(space), space != "default" && slices.Contains(h.cfg.Spaces, space)
+	_, granted := h.ownership.granted.Load(space)
+	keeps = (granted || h.configured(space)) && !h.readOnly(space) && !h.closing.has(space)
+	if h.cfg.Rights == nil {
+		return keeps, keeps && slices.Contains(h.cfg.Spaces, space)
+	}
+	return keeps, keeps && slices.Contains(h.cfg.Rights().Spaces, trust.Grant{Space: space, Write: true})
+}
+
+func (h ownershipHost) Pause(d time.Duration) {
+	select {
+	case <-time.After(d):
+	case <-h.ctx.Done():
+	}
 }
 
 func (h ownershipHost) AwaitAck(space string, version vclock.Vector) bool {

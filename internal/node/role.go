@@ -11,6 +11,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/sync/completeness"
 	"github.com/causeway-sync/causeway/internal/sync/erasure"
 	"github.com/causeway-sync/causeway/internal/sync/sweep"
+	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -67,6 +68,8 @@ type CoreRole interface {
 	EdgesAwaited(space string, since time.Time) ([]string, error)
 	// EdgesSettled reports whether the edges of a space have applied an op, and have sent what they had written by then.
 	EdgesSettled(space string, op vclock.Dot) bool
+	// DeciderOf returns the edge without which the core cannot decide a claim, by the last statement about its space, or "".
+	DeciderOf(protocol.ClaimAsk) string
 	// PeerHeard reports whether another core node of the region has said if the cluster is upgraded, or there is none.
 	PeerHeard() bool
 	// MaySend is [sweep.Backlogs.MaySend].

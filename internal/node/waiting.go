@@ -26,6 +26,7 @@ func (a *approvalLister) Waiting(ctx context.Context, q waiting.Query) (page wai
 		s := waiting.Source{Shown: set.Over(r), Stored: r, Ahead: ahead}
 		s.Known, _ = a.summaries.Load().(waiting.Summaries) // nil before the first list
 		s.Overdue = func(space, id string, m *session.Head) (bool, error) { return overdue[space](s.Shown, id, m) }
+		s.AbsentDecider = func(w *waiting.Waiter) (string, error) { return absentDecider(s.Shown, a.role, w) }
 		page, err = s.List(q)
 		return err
 	})

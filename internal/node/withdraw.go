@@ -61,9 +61,10 @@ func (n *Node) heldOf(space string) (vclock.Vector, error) {
 	return storeread.Value(n.View, func(r session.Reader) (vclock.Vector, error) { return replica.Vector(r, space) })
 }
 
-// SpaceSent reports whether enough core nodes hold all ops and files that the edge has of a closed space.
+// SpaceSent reports whether enough core nodes hold all ops and files that the edge has of a closed space,
+// and the edge no longer owns it.
 func (n *Node) SpaceSent(ctx context.Context, space string) (bool, error) {
-	if n.closing.busy(space) {
+	if n.closing.busy(space) || !n.ownership.givenUp(space) {
 		return false, nil
 	}
 	held, err := n.heldOf(space)
@@ -80,6 +81,7 @@ func (n *Node) DeleteCopy(ctx context.Context, space string) (found bool, err er
 	if n.mayRead(space) {
 		return false, fmt.Errorf("delete space %q, which is in use: %w", space, refusal.ErrSpaceNotAllowed)
 	}
+	n.ownership.settleSoon(space) // the edge may have got the space while it was being closed
 	held, err := n.heldOf(space)
 	if err == nil {
 		err = n.files.DeleteCopy(space)

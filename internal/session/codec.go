@@ -55,7 +55,7 @@ const (
 	fieldBase           = 128
 	fieldSeenCheckpoint = 129
 	fieldLasting        = 130
-	fieldOffline        = 131
+	fieldAuthorDecides  = 131
 	fieldSalt           = 132
 )
 
@@ -92,7 +92,7 @@ func (op *Op) lastFields(c *wire.Codec) {
 	wire.Uint(c, fieldBase, &op.Base, math.MaxUint64)
 	c.Hash(fieldSeenCheckpoint, op.Checkpoint[:])
 	c.Bit(fieldLasting, &op.Lasting)
-	c.Bit(fieldOffline, &op.Offline)
+	c.Bit(fieldAuthorDecides, &op.AuthorDecides)
 	c.Hash(fieldSalt, op.Salt[:])
 }
 

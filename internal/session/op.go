@@ -29,9 +29,11 @@ type Op struct {
 	Imported bool            // Stamp and Actor are those of a file, see [Import]
 	Body     Body
 	Lasting  bool // it sets a Redis key without a deadline; see keydeadline.go
-	Offline  bool // it has tool calls, and its author was cut off from the core, so that the author decides who runs them
 	Fate     Fate // what was left of Body when the op was stored or sent
 	Salt     Salt // zero in an op that lacks content, and in the ops of releases before 0.8.0
+
+	// AuthorDecides says that the op has tool calls, and that the edge which wrote it decides who runs them. Otherwise the core does.
+	AuthorDecides bool
 
 	// Checkpoint, unless it is zero, names a checkpoint that the author had seen all of. Deps then leaves out origins that have not
 	// written since, and that the op does not need; see build/narrow.go.

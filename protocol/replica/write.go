@@ -50,8 +50,8 @@ type Now struct {
 	Behind bool
 	// Disputed says that the system clock is much earlier or much later than Wall.
 	Disputed bool
-	// CutOff says that the node is an edge that does not reach its core; see [session.Op].Offline.
-	CutOff bool
+	// DecidesCalls says that the node is an edge that is cut off, or writes a space of its own; see [session.Op].AuthorDecides.
+	DecidesCalls bool
 }
 
 // Vouched returns how far the time counts as evidence that one thing came after another. A disputed time proves nothing.
@@ -155,7 +155,7 @@ func (r *Replica) WriteWith(run author.Func, tx session.Tx, now Now, cmd session
 		Stamp: func(after clocksync.Stamp) (clocksync.Stamp, error) {
 			return r.clock.After(after, now.Wall, now.Trust)
 		},
-		Wall: now.Wall, Behind: now.Behind, Disputed: now.Disputed, Trusted: now.Vouched() != clocksync.Unsynced, CutOff: now.CutOff,
+		Wall: now.Wall, Behind: now.Behind, Disputed: now.Disputed, Trusted: now.Vouched() != clocksync.Unsynced, DecidesCalls: now.DecidesCalls,
 		Salt: r.Salt, Emit: a.append,
 		Texts: &r.texts, Contexts: &r.sizes,
 	}, cmd)

@@ -29,7 +29,7 @@ var (
 	ReadInFork     = Excuse{"read_in_fork", "After a memory snapshot, an edge served a session in which it had used a number twice, and did not know that yet."}
 	RetryOfGivenUp = Excuse{"retry_given_up", "A follower got the retry of a write as a new change, because the write was given up with its key."}
 	RetryBehind    = Excuse{"retry_behind", "A follower got the retry of a write as a new change, from a node that the first try had not reached."}
-	SlotLapsed     = Excuse{"slot_lapsed", "The core granted a tool call again, because its slot was gone and the first claim had not reached a core node. Or the record of who decides without the core was lost."}
+	SlotLapsed     = Excuse{"slot_lapsed", "The core granted a tool call again, because its slot was lost with the streams or a disk, and the first claim had not reached a core node. Or an edge granted it alone that lost its disk or was revoked, or from which an operator took over."}
 )
 
 // Excuses returns all reasons for which something is not judged.

@@ -57,7 +57,7 @@ func Facts() []string {
 		"value_freed", "write_came_late", "written_ahead",
 		"label_erased", "label_hidden", "node_retired", "value_at_core", "value_read_offline", "value_stored",
 		"breaker_opened", "claim_after_its_slot", "claim_granted", "claim_local", "claim_refused", "claim_undecided", "claim_without_core",
-		"claim_by_decider", "claim_decider_forgotten", "consent_failed", "decider_reminded",
+		"claim_by_decider", "claim_decider_forgotten", "consent_failed", "decider_reminded", "space_owned", "space_withdrawn", "space_handed_over",
 	}
 	for _, f := range [...]protocol.Fact{
 		protocol.AttachGranted{}, protocol.AttachFailed{}, protocol.AttachmentLost{}, protocol.CoreCutOff{},

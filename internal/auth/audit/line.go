@@ -87,6 +87,7 @@ type Target struct {
 	Pin     bool      `json:"pin,omitempty"`
 	Unpin   bool      `json:"unpin,omitempty"`
 	Force   bool      `json:"force,omitempty"`
+	Keeper  string    `json:"keeper,omitempty"` // the edge that is to keep the spaces
 	Expires time.Time `json:"expires_at,omitzero"`
 }
 

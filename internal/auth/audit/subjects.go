@@ -27,13 +27,15 @@ func Administration(ask *trust.AdminAsk) (call string, target *Target) {
 	case ask.Invite != nil:
 		i := ask.Invite
 		return "invite-node", &Target{Name: i.Node, Role: i.Role, Spaces: trust.FormatGrants(i.Spaces), Uses: i.Uses,
-			Approve: i.Approve, Regions: i.Region, Expires: i.Until.UTC(), Force: ask.Force}
+			Approve: i.Approve, Regions: i.Region, Expires: i.Until.UTC(), Force: ask.Force, Keeper: ask.Keeper}
 	case ask.Approve != nil:
 		return "approve-node", &Target{Name: ask.Approve.Node, Key: ask.Approve.Key}
 	case ask.Grant != nil:
 		return "grant-node", &Target{Name: ask.Grant.Node, Spaces: trust.FormatGrants(ask.Grant.Spaces)}
 	case ask.Withdraw != nil:
 		return "withdraw-spaces", &Target{Name: ask.Withdraw.Node, Spaces: strings.Join(ask.Withdraw.Spaces, ",")}
+	case ask.HandOver != nil:
+		return "hand-over", &Target{Name: ask.HandOver.From, Spaces: ask.HandOver.Space, Keeper: ask.HandOver.To}
 	case ask.RevokeDevice != nil:
 		return "revoke-node", &Target{Name: ask.RevokeDevice.Node, Key: ask.RevokeDevice.Key, Erase: ask.Erase}
 	case ask.Revoke != "":

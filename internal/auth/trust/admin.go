@@ -19,6 +19,9 @@ type AdminAsk struct {
 	// RevokeDevice is Revoke for one key.
 	RevokeDevice *Device      `json:"revoke_device,omitempty"`
 	Withdraw     *Withdrawing `json:"withdraw,omitempty"`
+	HandOver     *HandingOver `json:"hand_over,omitempty"`
+	// Keeper has Invite name the edge that keeps the spaces which it shares with the new node.
+	Keeper string `json:"keeper,omitempty"`
 	// Unknown has Revoke take out an edge of which the core has no record.
 	Unknown      bool            `json:"unknown,omitempty"`
 	Retire       string          `json:"retire,omitempty"` // revoke it when the core has what it wrote
@@ -45,10 +48,13 @@ type AdminTold struct {
 	Erase       bool        `json:"erase,omitempty"` // the order was taken; earlier versions only revoke
 	// Lapsed has the devices whose order to erase must be given again. It is set after the revocation of a core node.
 	Lapsed []Device `json:"lapsed,omitempty"`
+	// Shared has the spaces that get a second edge by Invite or Grant.
+	Shared     []SharedSpace `json:"shared,omitempty"`
+	HandedOver bool          `json:"handed_over,omitempty"`
 
 	Regions []region.Status `json:"regions,omitempty"`
 	Map     *region.Map     `json:"map,omitempty"`
-	Waits   string          `json:"waits,omitempty"` // what a placing waits for
+	Waits   string          `json:"waits,omitempty"` // what a placing or a hand-over waits for
 	// Unserved are the edges for which no region serves all spaces under Map.
 	Unserved []AdminNode `json:"unserved,omitempty"`
 	Effect   *Effect     `json:"effect,omitempty"` // of a preview

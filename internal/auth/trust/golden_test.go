@@ -36,6 +36,7 @@ func TestGoldenMessages(t *testing.T) {
 		"Record/dismissed":  dismissed{},
 		"Record/map":        region.Map{},
 		"Record/token":      token.Revocation{},
+		"Record/decider":    Deciding{},
 		"Record/everywhere": Everywhere{},
 	})
 }

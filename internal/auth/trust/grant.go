@@ -105,10 +105,3 @@ func (l *Ledger) Rights(who Identity, c *x509.Certificate) Identity {
 func sameKey(a, b *x509.Certificate) bool {
 	return string(a.RawSubjectPublicKeyInfo) == string(b.RawSubjectPublicKeyInfo)
 }
-
-// Barred reports whether a node is revoked, or has no right to write a space. It reports false for an unknown node, which
-// may have joined after the backup from which the core was restored.
-func (l *Ledger) Barred(name, space string) bool {
-	last, known := l.current(name)
-	return known && (l.isRevoked(last.Certificate) || !last.Writes(space))
-}

@@ -101,6 +101,8 @@ type Ledger struct {
 	everywhere []Everywhere        // as they were added
 	coreNames  []string            // of all nodes that were ever core nodes, sorted
 	namedBy    map[string][]string // regions, by the names that they have given to nodes
+	writers    map[string][]string // by space, the edges that have ever had the right to write it by name, sorted
+	deciding   map[string]Deciding // by space, the last one
 
 	signers map[protocol.SignerID]*x509.Certificate // nil until [Ledger.voucherSigners] is called
 }
@@ -122,7 +124,8 @@ func NewLedger(root *x509.Certificate) *Ledger {
 		retired: make(map[string]Revoked), asked: make(map[string]Asked),
 		shown: make(map[string]joined), shownBy: make(map[string][]joined), namedBy: make(map[string][]string),
 		revokedBefore: make(map[string]time.Time), retiredBefore: make(map[string]time.Time), eraseOrders: make(map[string][]string),
-		revokedKeys: make(map[string][]string), superseded: make(map[string][]string), succeeded: make(map[Device]bool)}
+		revokedKeys: make(map[string][]string), superseded: make(map[string][]string), succeeded: make(map[Device]bool),
+		writers: make(map[string][]string), deciding: make(map[string]Deciding)}
 }
 
 // Add takes a record, and reports whether it is new. Of two with one name the first counts.
@@ -168,6 +171,8 @@ func (l *Ledger) Add(r Record) (bool, error) {
 		err = l.addMap(r)
 	case everywhereRecord:
 		err = l.addEverywhere(r.Body)
+	case deciderRecord:
+		err = l.addDeciding(r.Body)
 	case askedRecord:
 		err = take(l.asked, rest, r.Body)
 	} // what a later version writes is kept
@@ -211,6 +216,7 @@ func (l *Ledger) addNode(r Record, j Joined) error {
 	n := joined{Identity: who, Certificate: c, turn: j.Turn, granted: strings.HasPrefix(r.Name, grantRecord), issuer: r.Issuer}
 	l.joined[r.Name], l.since[hashOf(c)] = n, n
 	l.noteName(who)
+	l.noteWriter(who)
 	if j.Succeeds != "" {
 		l.succeeded[Device{Node: who.Name, Key: j.Succeeds}] = true
 	}

@@ -55,6 +55,7 @@ func (l *Ledger) addShown(body []byte) error {
 	n := joined{Identity: who, Certificate: chain[0], issuer: s.Issuer, shownWith: chain[1]}
 	l.shown[hashOf(n.Certificate)] = n
 	l.noteName(who)
+	l.noteWriter(who)
 	list := append(l.shownBy[who.Name], n)
 	slices.SortFunc(list, func(a, b joined) int {
 		return cmp.Or(a.Certificate.NotBefore.Compare(b.Certificate.NotBefore), strings.Compare(hashOf(a.Certificate), hashOf(b.Certificate)))

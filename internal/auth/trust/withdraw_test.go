@@ -36,13 +36,28 @@ func TestWithdrawalCancelledOrRestored(t *testing.T) {
 		if !slices.Equal(offered, narrow.Raw) || !l.Rights(who, first[0]).Writes("b") || len(l.GivenUp(who.Name, first[0])) > 0 || len(out) != 1 {
 			t.Fatalf("%s: the edge is not offered the certificate, or loses its right too early; to revoke: %q", joined.Name, out)
 		}
+		if l.Barred(who.Name, "b") || !slices.Equal(l.Writers("b"), []string{who.Name}) || l.Writers("a") != nil {
+			t.Errorf("%s: the writers of b are %q before the edge has given it up", joined.Name, l.Writers("b"))
+		}
 		addAll(t, l, acme.record(t, "grant.till-7.3", trust.Joined{Node: certify(who).Raw, Turn: 3}))
 		if offered, _ := l.Narrower(who, first[0]); offered != nil || len(l.Nodes()[0].Leaving) > 0 {
 			t.Errorf("%s: the withdrawal goes on after a grant", joined.Name)
 		}
 		l = acme.ledger(t, joined, acme.shown(t, []*x509.Certificate{narrow, first[1]}), acme.record(t, out[0], trust.Revoked{Node: who.Name}))
-		if n := l.Nodes()[0]; n.Revoked || n.Reads("b") {
+		if n := l.Nodes()[0]; n.Revoked || n.Reads("b") || !l.Barred(who.Name, "b") || l.Writers("b") != nil {
 			t.Errorf("%s: the restored core lists %v, revoked: %t", joined.Name, n.Spaces, n.Revoked)
 		}
+	}
+}
+
+func TestLastStatementCountsAndIsInTheBackup(t *testing.T) {
+	t.Parallel()
+	acme := found(t, "acme")
+	l := acme.ledger(t)
+	for _, d := range []trust.Deciding{{Space: "a", Turn: 9, Statement: []byte("9")}, {Space: "a", Turn: 8, Statement: []byte("8")}} {
+		addAll(t, l, acme.record(t, d.Record(), d))
+	}
+	if restored := acme.ledger(t, l.ForBackup()...); string(restored.Stated("a")) != "9" || restored.Stated("b") != nil {
+		t.Errorf("the restored core has the statements %q and %q, want 9 and none", restored.Stated("a"), restored.Stated("b"))
 	}
 }

@@ -29,6 +29,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/cluster/replies"
 	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/sync/arbiter"
 	"github.com/causeway-sync/causeway/internal/sync/regionlink"
 	"github.com/causeway-sync/causeway/protocol/peers"
 )
@@ -58,6 +59,8 @@ type Config struct {
 	Abroad    func(context.Context) map[string]map[string]bool // [Service.Connected] of each other region that answers
 	Spaces    func(context.Context) ([]service.SpaceStatus, error)
 	Edges     func() []service.EdgeStatus
+	HandOver  func(ctx context.Context, space, from, keeper string) (awaited string, _ error) // see [node.Node.HandOver]
+	Statement func(space string) (arbiter.Statement, error)
 	Degrade   func(mode, detail string) // shows a degraded mode in the node's status
 	Audit     *audit.Log
 	Log       *slog.Logger
@@ -142,7 +145,7 @@ func (s *Service) answerAdmin(ctx context.Context, _ string, data []byte) any {
 	if err == nil {
 		before := s.placed().Number
 		told, err = s.Administer(ctx, ask)
-		if err == nil && told.Waits != "" && told.Map.Number == before {
+		if err == nil && told.Map != nil && told.Waits != "" && told.Map.Number == before {
 			return told // a placing asks each second while the spaces are copied; only its steps are audited
 		}
 		line := audit.Line{By: ask.By, Via: audit.Command, Answer: audit.Answer(err)}
@@ -169,10 +172,23 @@ func (s *Service) Administer(ctx context.Context, ask trust.AdminAsk) (told trus
 		if err == nil {
 			told.Invitations, err = s.invite(ctx, *ask.Invite, ask.At)
 		}
+		if err == nil && ask.Keeper != "" {
+			err = s.keepSpaces(ctx, ask.Keeper, ask.Invite.Spaces)
+		}
+		if err == nil {
+			told.Shared, err = s.sharedSpaces(ask.Invite.Node, ask.Invite.Spaces, ask.Keeper)
+		}
 	case ask.Approve != nil:
 		return s.approve(ctx, *ask.Approve)
 	case ask.Grant != nil:
-		told, err = s.grant(ctx, *ask.Grant)
+		shared, err := s.sharedSpaces(ask.Grant.Node, ask.Grant.Spaces, "")
+		if err == nil {
+			told, err = s.grant(ctx, *ask.Grant)
+		}
+		told.Shared = shared
+		return told, err
+	case ask.HandOver != nil:
+		return s.handOver(ctx, *ask.HandOver)
 	case ask.Withdraw != nil:
 		told, err = s.withdraw(ctx, *ask.Withdraw)
 	case ask.Dismissed() != "":

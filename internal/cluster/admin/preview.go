@@ -39,6 +39,8 @@ func (s *Service) preview(ctx context.Context, ask trust.AdminAsk) (e trust.Effe
 			}
 		}
 		return e, s.compare(ctx, now, next, &e)
+	case ask.HandOver != nil:
+		return s.previewHandOver(*ask.HandOver)
 	case ask.Dismissed() != "":
 		return s.previewDismissal(ask)
 	}

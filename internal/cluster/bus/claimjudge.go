@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/arbiter"
 	"github.com/causeway-sync/causeway/protocol"
@@ -18,6 +19,8 @@ import (
 const (
 	claimWorkers     = 4
 	maxWaitingClaims = 256 // more are not answered: the asker goes on without the core
+	restatePause     = 10 * time.Millisecond
+	renewTimeout     = 5 * time.Minute
 )
 
 // ClaimNode is the core node in whose name claims are answered.
@@ -34,15 +37,26 @@ type ClaimBus interface {
 	Publish(subject string, data []byte) error
 	Slot(ctx context.Context, subject string) (held []byte, seq uint64, err error)
 	TakeSlot(ctx context.Context, subject string, data []byte, expect uint64) (bool, error)
+	EachSlot(ctx context.Context, visit func(subject string, held []byte)) error
+}
+
+// Deciders knows which edges may write a space, and keeps the statements of who decides there. [arbiter.Host] describes its methods.
+type Deciders interface {
+	Barred(ctx context.Context, edge, space string) bool
+	Certified(edge string) bool
+	Writers(space string) []string
+	State(ctx context.Context, space string, turn uint64, statement []byte) error
+	Stated(space string) ([]byte, error)
+	// Unsent returns the edges that may have writes which the core lacks.
+	Unsent() map[string]bool
 }
 
 // ClaimJudge answers nodes that ask for tool calls.
 type ClaimJudge struct {
-	Node  ClaimNode
-	Bus   ClaimBus
-	Ready func() bool // the store is up to date with the streams
-	// Barred is [arbiter.Host.Barred]. It is nil in a cluster without certificates.
-	Barred func(edge, space string) bool
+	Node     ClaimNode
+	Bus      ClaimBus
+	Ready    func() bool // the store is up to date with the streams, and the other core nodes were asked for what it lacks
+	Deciders Deciders
 	// Abroad is offered each claim first in a cluster with regions. If it reports true, it answers the claim by calling
 	// then. It may be nil.
 	Abroad func(ask protocol.ClaimAsk, then func(*protocol.ClaimTold)) bool
@@ -81,8 +95,38 @@ func (j *ClaimJudge) Run(ctx context.Context) error {
 			}
 		})
 	}
-	workers.Wait()
-	return ctx.Err()
+	defer workers.Wait()
+	workers.Go(func() { j.restate(ctx) })
+	return lifecycle.Every(ctx, arbiter.RenewEvery, func() { j.renewGrants(ctx) })
+}
+
+// restate calls [arbiter.Arbiter.Restate] until that has worked. The streams may not be there yet.
+func (j *ClaimJudge) restate(ctx context.Context) {
+	for pause, done := restatePause, false; ; pause = min(pause+restatePause, time.Second) {
+		arbiter.Arbiter{Host: arbiterHost{j, ctx}}.Restate(func(err error) {
+			done = err == nil
+			if !done {
+				j.Log.Debug("other core nodes may not know the owners of spaces yet", slog.Any("error", err))
+			}
+		})
+		if done || lifecycle.Sleep(ctx, pause) != nil {
+			return
+		}
+	}
+}
+
+func (j *ClaimJudge) renewGrants(ctx context.Context) {
+	unsent := j.Deciders.Unsent()
+	if len(unsent) == 0 || !j.Ready() {
+		return
+	}
+	limited, cancel := context.WithTimeout(ctx, renewTimeout)
+	defer cancel()
+	arbiter.Arbiter{Host: arbiterHost{j, limited}}.RenewGrants(func(node string) bool { return unsent[node] }, func(err error) {
+		if err != nil && ctx.Err() == nil {
+			j.Log.Warn("grants of absent edges not renewed; that is tried again in an hour", slog.Any("error", err))
+		}
+	})
 }
 
 func (j *ClaimJudge) answer(ctx context.Context, r claimRequest) {
@@ -135,8 +179,20 @@ func (h arbiterHost) Ready() bool { return h.j.Ready() }
 
 func (h arbiterHost) Wall() uint64 { return uint64(max(h.j.Node.Wall().UnixMilli(), 0)) }
 
-func (h arbiterHost) Barred(edge, space string) bool {
-	return h.j.Barred != nil && h.j.Barred(edge, space)
+func (h arbiterHost) Barred(edge, space string) bool { return h.j.Deciders.Barred(h.ctx, edge, space) }
+
+func (h arbiterHost) Certified(edge string) bool { return h.j.Deciders.Certified(edge) }
+
+func (h arbiterHost) Writers(space string) []string { return h.j.Deciders.Writers(space) }
+
+func (h arbiterHost) State(space string, turn uint64, statement []byte, then func(error)) {
+	then(h.j.Deciders.State(h.ctx, space, turn, statement))
+}
+
+func (h arbiterHost) Stated(space string) ([]byte, error) { return h.j.Deciders.Stated(space) }
+
+func (h arbiterHost) EachSlot(visit func(subject string, held []byte), then func(error)) {
+	then(h.j.Bus.EachSlot(h.ctx, visit))
 }
 
 func (h arbiterHost) Remind(edge string, ask protocol.ClaimAsk) {

@@ -16,7 +16,7 @@ import (
 
 // The claim stream holds who got which tool call lately: one message a call,
 // put there on the condition that it is the first. What is older than claimAge
-// has long reached the ledgers of the core nodes.
+// has long reached the ledgers of the core nodes, or was written again.
 const (
 	claimStream = "CW_CLAIMS"
 	claimAge    = arbiter.SlotAge
@@ -120,4 +120,38 @@ func (b *Bus) TakeSlot(ctx context.Context, subject string, data []byte, expect 
 		return false, nil
 	}
 	return false, fmt.Errorf("take slot %s: %w", subject, err)
+}
+
+// EachSlot visits the slots that the claim stream has now. It may also visit later ones.
+func (b *Bus) EachSlot(ctx context.Context, visit func(subject string, held []byte)) error {
+	s, err := b.js.Stream(ctx, claimStream)
+	if err != nil || s.CachedInfo().State.Msgs == 0 {
+		return err
+	}
+	reader, err := s.CreateConsumer(ctx, jetstream.ConsumerConfig{AckPolicy: jetstream.AckNonePolicy, InactiveThreshold: APITimeout,
+		Replicas: 1, MemoryStorage: true})
+	if err != nil {
+		return fmt.Errorf("read stream %s: %w", claimStream, err)
+	}
+	slots, err := reader.Messages()
+	if err != nil {
+		return fmt.Errorf("read stream %s: %w", claimStream, err)
+	}
+	defer slots.Stop()
+	for read, seq := uint64(0), uint64(0); seq < s.CachedInfo().State.LastSeq; read++ {
+		m, err := slots.Next(jetstream.NextContext(ctx))
+		var at *jetstream.MsgMetadata
+		if err == nil {
+			at, err = m.Metadata()
+		}
+		if err == nil && at.Sequence.Consumer != read+1 {
+			err = errors.New("a message was lost on the way")
+		}
+		if err != nil {
+			return fmt.Errorf("read stream %s: %w", claimStream, err)
+		}
+		visit(m.Subject(), m.Data())
+		seq = at.Sequence.Stream
+	}
+	return nil
 }

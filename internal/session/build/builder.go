@@ -27,8 +27,8 @@ type Env struct {
 	Disputed bool
 	// Trusted says that time sources vouch for Wall, and the system clock agrees.
 	Trusted bool
-	// CutOff says that the node is an edge that does not reach its core; see [session.Op].Offline.
-	CutOff bool
+	// DecidesCalls says that the node is an edge that is cut off, or writes a space of its own; see [session.Op].AuthorDecides.
+	DecidesCalls bool
 	// Salt returns a new [session.Salt].
 	Salt func() session.Salt
 	// Emit appends the op to the feed and applies it to the session.
@@ -88,8 +88,8 @@ func (w *Builder) Ops(env Env, bodies []session.Body) ([]session.Op, error) {
 			Deps: deps, Stamp: stamp, Actor: w.Cmd.Actor, Subject: session.SubjectBeside(w.Cmd, w.Cmd.Actor),
 			Key: w.Cmd.Key, Body: body, Lasting: w.Cmd.Lasting, Salt: env.Salt(),
 		}
-		if put, ok := body.(session.Put); ok && env.CutOff && w.Cmd.Said == nil {
-			op.Offline = len(session.CallsOf(&put)) > 0
+		if put, ok := body.(session.Put); ok && env.DecidesCalls && w.Cmd.Said == nil {
+			op.AuthorDecides = len(session.CallsOf(&put)) > 0
 		}
 		if op.Key != "" {
 			op.KeyIndex, op.Request = uint32(i), w.Cmd.Request

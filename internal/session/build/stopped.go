@@ -40,7 +40,7 @@ func (w *Builder) planProtectingPut(env Env, body session.Body) error {
 	put.ID, put.Epoch = x.Message, 0 // the session keeps its owner
 	l := &w.Deps
 	op := session.Op{Dot: l.Next, Space: w.Cmd.Space, Session: w.Cmd.Session, Deps: l.Seen, Body: put,
-		Actor: first.Actor, Subject: first.Subject, Offline: first.Offline, Imported: true, Salt: env.Salt()}
+		Actor: first.Actor, Subject: first.Subject, AuthorDecides: first.AuthorDecides, Imported: true, Salt: env.Salt()}
 	if err := w.Narrow(&op); err != nil {
 		return err
 	}

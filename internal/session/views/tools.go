@@ -390,25 +390,44 @@ func lastClearingIn(src *session.Source, seen vclock.Vector) (clearing string, _
 	return clearing, nil
 }
 
-// OfflineAuthor returns the edge that wrote a call while it was cut off, or "" if none did. key is that of a claim.
-func OfflineAuthor(r session.Reader, space, sessionID, key string) (string, error) {
-	id := session.CallerOf(key)
+// CallAuthor is what the op of a call says about who decides it.
+type CallAuthor struct {
+	Stored  bool   // the node has the calling message
+	Edge    string // the edge that decides; empty if the core does
+	Written uint64 // with Edge: the time of its op, in milliseconds since 1970
+}
+
+// AuthorOfCalls returns who decides the calls of a message. id may be empty.
+func AuthorOfCalls(r session.Reader, space, sessionID, id string) (CallAuthor, error) {
 	m, err := session.HeadAt(r, space, sessionID)
 	if id == "" || m == nil {
-		return "", err
+		return CallAuthor{}, err
 	}
-	at, _, err := session.LocateMessage(r, space, sessionID, m, id)
-	if err != nil {
-		return "", err
+	at, stored, err := session.LocateMessage(r, space, sessionID, m, id)
+	if !stored || err != nil {
+		return CallAuthor{}, err
 	}
 	for _, dot := range at.Puts {
 		op, _, err := session.OpAt(r, space, dot)
 		if err != nil {
-			return "", err
+			return CallAuthor{}, err
 		}
-		if op.Offline {
-			return dot.Origin.Node(), nil
+		if op.AuthorDecides {
+			return CallAuthor{Stored: true, Edge: dot.Origin.Node(), Written: uint64(op.Stamp.Time().UnixMilli())}, nil
 		}
 	}
-	return "", nil
+	return CallAuthor{Stored: true}, nil
+}
+
+// AuthorOfOpenCall is [AuthorOfCalls] for the latest message that has a call of this id without a result.
+func AuthorOfOpenCall(r session.Reader, space, sessionID, call string) (CallAuthor, error) {
+	m, err := session.ShownHead(r, space, sessionID)
+	if err != nil {
+		return CallAuthor{}, err
+	}
+	id, _, err := OpenCaller(&session.Source{Reader: r, Space: space, Session: sessionID, Head: m}, call)
+	if err != nil {
+		return CallAuthor{}, err
+	}
+	return AuthorOfCalls(r, space, sessionID, id)
 }

@@ -44,6 +44,7 @@ type Waiter struct {
 
 	Approvals     []approvals.Approval `json:"approvals,omitempty" doc:"those without an outcome, the oldest first"`
 	MoreApprovals bool                 `json:"more_approvals,omitempty" doc:"the page had no room for all; list the session's approvals"`
+	WaitsFor      string               `json:"waits_for,omitempty" doc:"an edge that is away, and without which the call of an approval cannot be claimed"`
 
 	stored string
 }
@@ -64,6 +65,8 @@ type Source struct {
 	Ahead  map[string][]string // by space, the sessions that have come ahead of it, which no index lists yet
 	// Overdue reports whether the time of a session is over, although no op says so yet. It may be nil.
 	Overdue func(space, id string, m *session.Head) (bool, error)
+	// AbsentDecider returns the WaitsFor of a session that has its approvals. It may be nil.
+	AbsentDecider func(w *Waiter) (string, error)
 	// Known is what an earlier list of this node has found out. It may be nil.
 	Known Summaries
 }
@@ -129,6 +132,9 @@ func (s *Source) describe(page *Page, now time.Time, allowance *session.Allowanc
 		}
 		if slices.Contains(w.Reasons, Approval) {
 			err = w.addApprovals(approvals.RecordOf(&session.Source{Reader: s.Shown, Space: w.Space, Session: w.ID, Head: m}, now), allowance)
+			if err == nil && s.AbsentDecider != nil {
+				w.WaitsFor, err = s.AbsentDecider(w)
+			}
 			if err := page.passDamage(err); err != nil {
 				return err
 			}

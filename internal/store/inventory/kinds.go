@@ -55,7 +55,7 @@ const searchKey = "n/search"
 // Kinds lists everything that a node stores. A path or a key belongs to the first kind that names it.
 var Kinds = []Kind{
 	{Name: Ops, Fate: Restored, Paths: []string{"db", "db-gen-?", "db-chosen", "journal-*", "highwater"},
-		Keys: []string{"n/age", "n/audit", "n/clock", "n/cluster", "n/core/", "n/everywhere/", "n/foreign", "n/ids", "n/kinds", "n/labels", "n/migrations", "n/names",
+		Keys: []string{"n/age", "n/audit", "n/clock", "n/cluster", "n/core/", "n/decider/", "n/everywhere/", "n/foreign", "n/ids", "n/kinds", "n/labels", "n/migrations", "n/names",
 			"n/awaited/", "n/inplace", "n/keeps", "n/part", "n/relabel/", "n/replaced", "n/report/", "n/rules", "n/ticket", "n/upgraded", "n/vote/"}},
 	{Name: Files, Fate: Restored, Paths: []string{"files"}},
 	{Name: Trust, Fate: Restored, Paths: []string{"trust/records", "trust/tokens.json", "trust.restored-*"}},
@@ -64,7 +64,7 @@ var Kinds = []Kind{
 	// JetStream, and how far the store has read it. The other core nodes have the streams; new ones begin empty.
 	{Name: "streams", Fate: Remade, Paths: []string{"streams"}, Keys: []string{"n/stream/"}},
 	// Which spaces an edge owns, and which claims it has left to the core. The edge asks the core again.
-	{Name: "ownership", Fate: Remade, Keys: []string{"n/owned/", "n/consent/"}},
+	{Name: "ownership", Fate: Remade, Keys: []string{"n/owned/", "n/consent/", "n/lent/"}},
 	// The folded text of messages. Its other keys are among those of the sessions; see [session.IsSearchKey].
 	{Name: "search", Fate: Remade, Keys: []string{searchKey}},
 	{Name: "keys", Fate: Secret, Paths: []string{"trust/*.key", "trust/*.crt", "trust/settings.json", "joining.key", "vault-secret-id*"}},

@@ -17,8 +17,16 @@ type Host interface {
 	Ready() bool
 	// Wall is the time in milliseconds since 1970.
 	Wall() uint64
-	// Barred reports whether an edge is known to have lost the right to write a space.
+	// Barred reports whether an edge is known to have lost the right to write a space, and the store has what it had sent.
 	Barred(edge, space string) bool
+	// Certified reports whether the core knows a certificate of an edge.
+	Certified(edge string) bool
+	// Writers returns up to two edges whose certificates let them write a space by name.
+	Writers(space string) []string
+	// State keeps a [Statement] where backups, other regions and a core with new streams find it.
+	State(space string, turn uint64, statement []byte, then func(error))
+	// Stated returns the statement with the highest turn, or nil.
+	Stated(space string) ([]byte, error)
 	// Remind passes a question on to an edge of this region, without a promise.
 	Remind(edge string, ask protocol.ClaimAsk)
 	// Slot reads the message in a slot, with its number in the stream. An empty slot has nil and zero.
@@ -26,6 +34,8 @@ type Host interface {
 	// TakeSlot puts a message into a slot if the slot's last message has the number expect. took is also false if the
 	// outcome is not known.
 	TakeSlot(subject string, data []byte, expect uint64, then func(took bool))
+	// EachSlot visits the slots that the claim stream has now.
+	EachSlot(visit func(subject string, held []byte), then func(error))
 }
 
 // Arbiter decides at a core node which executor may run a tool call.
@@ -60,7 +70,7 @@ func (a Arbiter) Decide(ask protocol.ClaimAsk, then func(*protocol.ClaimTold, er
 
 func (a Arbiter) decide(ask protocol.ClaimAsk, then func(*protocol.ClaimTold, error)) {
 	switch ask.Kind {
-	case protocol.AskForSpace, protocol.AskAsWriter, protocol.AskGiveUp:
+	case protocol.AskForSpace, protocol.AskAsWriter, protocol.AskGiveUp, protocol.AskHandOver:
 		a.settleSpace(ask, then)
 	case protocol.AskConsent:
 		a.storeConsent(ask, then)
@@ -77,7 +87,7 @@ func (a Arbiter) decideCall(ask protocol.ClaimAsk, then func(*protocol.ClaimTold
 			a.take(ask, over, slotTries, then)
 			return
 		}
-		a.awaitDecider(ask, then, func() { // the claims of a former owner may have arrived meanwhile
+		a.grantWithConsent(ask, then, func(_ string, then func(*protocol.ClaimTold, error)) { // the claims of a former owner may have arrived meanwhile
 			a.lookUp(ask, then, func(over string) { a.take(ask, over, slotTries, then) })
 		})
 	})

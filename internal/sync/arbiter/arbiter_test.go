@@ -13,18 +13,17 @@ import (
 
 // emptySlots is a core node whose claim stream has no claims, as when they have expired.
 type emptySlots struct {
-	*memstore.Mem
-	behind bool  // the store is not up to date
-	taken  bool  // a slot can be taken
-	err    error // of reading a slot
-	tries  int
+	arbiter.Host // claims that are not strict need no more of it
+	disk         *memstore.Mem
+	behind       bool  // the store is not up to date
+	taken        bool  // a slot can be taken
+	err          error // of reading a slot
+	tries        int
 }
 
 func (h *emptySlots) Ready() bool { return !h.behind }
 
-func (*emptySlots) Wall() uint64                     { return 1 }
-func (*emptySlots) Barred(string, string) bool       { return false }
-func (*emptySlots) Remind(string, protocol.ClaimAsk) {}
+func (h *emptySlots) View(read func(session.Reader) error) error { return h.disk.View(read) }
 
 func (h *emptySlots) Slot(_ string, then func([]byte, uint64, error)) {
 	then(nil, 0, h.err)
@@ -54,7 +53,7 @@ func TestArbiter(t *testing.T) {
 		{name: "slot not read", key: "other", host: emptySlots{err: errors.New("silent"), taken: true}, fails: true},
 		{name: "slot never taken", key: "other", fails: true, tries: arbiter.SlotTries},
 	} {
-		c.host.Mem = w.Disk
+		c.host.disk = w.Disk
 		var told protocol.ClaimTold
 		var failed error
 		ask := protocol.ClaimAsk{Node: "edge-1", Space: syncfixture.Space, Session: "a", Key: c.key, By: "second"}

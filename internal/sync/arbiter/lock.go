@@ -18,9 +18,13 @@ import (
 // A node reserves the key's slot, writes the key, waits until the core has the write, and confirms. Only then is its client
 // told. The slot now names the write, and the next asker must have that write. A renewal names a later write in the same way.
 // A reservation that runs out can be taken over safely, because its confirmation then fails.
+//
+// The owner of a space takes locks without the core, so each step of another node needs its consent; see [consentsToLock].
 
 // reservationTime is how long a reservation keeps other askers out. It matters only if its node falls silent.
 const reservationTime = 10 * time.Second
+
+const lockSlotSuffix = ".lock"
 
 type lockState string
 
@@ -39,6 +43,7 @@ type lockSlot struct {
 	Mark  uint64    `json:"mark,omitempty"`  // of the holder's value
 
 	// These describe the key's session after the holder's write.
+	Space      string        `json:"space,omitempty"`
 	Generation uint64        `json:"generation,omitempty"`
 	Origin     vclock.Origin `json:"origin,omitempty"`
 	Seq        vclock.Seq    `json:"seq,omitempty"`
@@ -53,25 +58,57 @@ type lockQuestion struct {
 	generation uint64        // of the key's session at the asker
 	version    vclock.Vector // of that session
 	behind     bool          // the core's store has writes to the session that the asker lacks
+	owner      bool          // the asker owns the space, so it may have taken the lock without the slot
 	now        uint64
+}
+
+func newLockQuestion(ask protocol.ClaimAsk, now uint64) (lockQuestion, error) {
+	version, err := vclock.ParseRecord(ask.Lock.Version)
+	if err != nil {
+		return lockQuestion{}, fmt.Errorf("version of lock %s: %w", ask.Session, err)
+	}
+	_, generation := session.NameOf(ask.Session)
+	return lockQuestion{ClaimAsk: ask, generation: generation, version: version, now: now}, nil
+}
+
+func lockRefused() *protocol.ClaimTold {
+	return &protocol.ClaimTold{Outcome: protocol.ClaimHeld, By: "another client", Lock: true}
 }
 
 // decideLock answers [protocol.ClaimWon] if the step is granted, and else [protocol.ClaimHeld].
 func (a Arbiter) decideLock(ask protocol.ClaimAsk, then func(*protocol.ClaimTold, error)) {
-	version, err := vclock.ParseRecord(ask.Lock.Version)
+	q, err := newLockQuestion(ask, a.Host.Wall())
 	if err != nil {
-		then(nil, fmt.Errorf("version of lock %s: %w", ask.Session, err))
+		then(nil, err)
 		return
 	}
-	name, generation := session.NameOf(ask.Session)
-	q := lockQuestion{ClaimAsk: ask, generation: generation, version: version}
-	subject := ClaimSlot(protocol.ClaimAsk{Space: ask.Space, Session: name, Key: ask.Key}) + ".lock" // one for all generations
-	if ask.Lock.Step == protocol.LockConfirm || ask.Lock.Step == protocol.LockCancel {
+	name, _ := session.NameOf(ask.Session)
+	subject := ClaimSlot(protocol.ClaimAsk{Space: ask.Space, Session: name, Key: ask.Key}) + lockSlotSuffix // one for all generations
+	if ask.Lock.Waits {                                                                                     // an owner that takes the lock again and again must wait for its turn too
+		s, err := a.stated(ask.Space)
+		if err != nil {
+			then(nil, err)
+			return
+		}
+		if s.Owner != "" && s.Owner != ask.Node {
+			a.Host.Remind(s.Owner, ask)
+		}
+	}
+	if ask.Lock.Step == protocol.LockCancel {
 		a.changeLock(subject, q, slotTries, then)
 		return
 	}
-	a.awaitDecider(ask, then, func() {
-		q.now = a.Host.Wall()
+	answer := func(told *protocol.ClaimTold, err error) {
+		if err == nil && told.Waits != "" { // an owner never consents to an asker that lacks its writes
+			q.behind, err = storeread.Value(a.Host.View, q.lacksWrites)
+			if q.behind {
+				told = lockRefused()
+			}
+		}
+		then(told, err)
+	}
+	a.grantWithConsent(ask, answer, func(owner string, then func(*protocol.ClaimTold, error)) {
+		q.owner = owner == ask.Node
 		q.behind, err = storeread.Value(a.Host.View, q.lacksWrites)
 		if err != nil {
 			then(nil, err)
@@ -79,6 +116,21 @@ func (a Arbiter) decideLock(ask protocol.ClaimAsk, then func(*protocol.ClaimTold
 		}
 		a.changeLock(subject, q, slotTries, then)
 	})
+}
+
+// consentsToLock reports whether the owner of a space, whose store r is, consents to another node's step. The asker must
+// have all that the owner has written to the key. Before the asker's client is told, the owner must also have the asker's
+// write, so that it finds the key taken in a cut.
+func consentsToLock(r session.Reader, ask protocol.ClaimAsk, now uint64) (bool, error) {
+	q, err := newLockQuestion(ask, now)
+	if err != nil {
+		return false, err
+	}
+	if behind, err := q.lacksWrites(r); behind || err != nil || ask.Lock.Step == protocol.LockReserve {
+		return !behind && err == nil, err
+	}
+	held, err := session.Vector(r, ask.Space, ask.Session)
+	return held.Includes(q.version), err
 }
 
 // lacksWrites reports whether the store has writes to the key's session that the asker lacks. That covers keys without a
@@ -98,7 +150,6 @@ func (q lockQuestion) lacksWrites(r session.Reader) (bool, error) {
 }
 
 func (a Arbiter) changeLock(subject string, q lockQuestion, tries int, then func(*protocol.ClaimTold, error)) {
-	refused := &protocol.ClaimTold{Outcome: protocol.ClaimHeld, By: "another client", Lock: true}
 	granted := &protocol.ClaimTold{Outcome: protocol.ClaimWon, Lock: true}
 	if tries == 0 {
 		then(nil, fmt.Errorf("slot %s is taken again and again", subject))
@@ -120,7 +171,7 @@ func (a Arbiter) changeLock(subject string, q lockQuestion, tries int, then func
 		case err != nil:
 			then(nil, err)
 		case !ok:
-			then(refused, nil)
+			then(lockRefused(), nil)
 		case next == slot:
 			then(granted, nil)
 		default:
@@ -166,7 +217,7 @@ func (s lockSlot) judge(q lockQuestion) (next lockSlot, granted bool) {
 			return s, true
 		}
 		// A merge can bring back the value of a former holder, whose renewal must still fail.
-		taken := running && (s.State == lockReserved || s.Mark != q.Lock.Mark) || !s.seenBy(q)
+		taken := running && (s.State == lockReserved || s.Mark != q.Lock.Mark && !q.owner) || !s.seenBy(q)
 		return s.heldBy(q), !taken && !q.behind
 	}
 	return s, false
@@ -196,6 +247,6 @@ func (s lockSlot) heldBy(q lockQuestion) lockSlot {
 	}
 	return lockSlot{
 		State: lockHeld, By: q.By, Node: q.Node, Until: until, Mark: q.Lock.Mark,
-		Generation: q.generation, Origin: origin, Seq: q.version.At(origin), Sum: q.version.Sum(), Turns: s.Turns,
+		Space: q.Space, Generation: q.generation, Origin: origin, Seq: q.version.At(origin), Sum: q.version.Sum(), Turns: s.Turns,
 	}
 }

@@ -97,6 +97,8 @@ var remakes = []struct {
 	{"n/backup", 1, deleteRecord},      // the next backup writes it again
 	{"n/everywhere/", 1, deleteRecord}, // the trust records have the request
 	{"n/ids", 1, deleteRecord},         // the feeds show which cluster the store belongs to
+	{"n/decider/", 1, deleteRecord},    // the slot of the space has the statement
+	{"n/lent/", 1, deleteRecord},       // the next reservation writes it again
 	{"n/clock", 1, remakeFromNode},
 	{"n/origin", 1, remakeFromNode},
 	{"n/cluster", 1, remakeFromNode},

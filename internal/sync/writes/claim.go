@@ -64,10 +64,14 @@ func (w Write) lookUpClaim(h Host, do *session.ClaimTool) (ask protocol.ClaimAsk
 		if err == nil { // the core remembers its grants, so it must not be asked for a call that may not run
 			_, err = withVerdicts(r, w.Cmd, func(v *views.Verdicts) (*approvals.Approval, error) { return v.CheckClaim(&tool, do) })
 		}
-		if settled || err != nil || do.Over != nil {
+		if settled || err != nil {
 			return err
 		}
-		ask.Author, err = w.offlineAuthor(r, do, ask.Key)
+		if do.Over != nil {
+			ask.Over = do.Over.String()
+		}
+		call, err := w.callOf(r, do, ask.Key)
+		call.Describe(&ask)
 		return err
 	})
 	return ask, settled, err
@@ -85,9 +89,6 @@ func withVerdicts(r session.Reader, cmd session.Command, read func(*views.Verdic
 // arbitrate asks the core and carries out its verdict.
 func (w Write) arbitrate(h Host, do session.ClaimTool, ask protocol.ClaimAsk) (Outcome, error) {
 	h.ReleaseAdmission() // the wait must not keep other requests out, and the commit after it is small
-	if do.Over != nil {
-		ask.Over = do.Over.String()
-	}
 	told, fallback := AskUntilDecided(h, ask)
 	undecided := noArbiter(ask, told, fallback)
 	waits := told != nil && told.Waits != ""
@@ -128,16 +129,11 @@ func (w Write) arbitrate(h Host, do session.ClaimTool, ask protocol.ClaimAsk) (O
 
 // decidesAlone reports whether this edge may grant a claim without the core.
 func (w Write) decidesAlone(r session.Reader, edge string, do *session.ClaimTool, ask protocol.ClaimAsk) (bool, error) {
-	if ask.Author == edge {
-		past, err := w.isPastGraphCall(r, do)
-		if err != nil {
-			return false, err
-		}
-		if past {
-			ask.Author = "" // the edge may still own the space
-		}
+	call, err := w.callOf(r, do, ask.Key)
+	if err != nil {
+		return false, err
 	}
-	return arbiter.DecidesAlone(r, edge, ask)
+	return arbiter.DecidesAlone(r, edge, ask, call)
 }
 
 // The pauses between the questions of [AskUntilDecided] double from the first to the last. They add up to 1.3 s.
@@ -173,7 +169,11 @@ func AskUntilDecided(h Host, ask protocol.ClaimAsk) (told *protocol.ClaimTold, f
 // noArbiter returns the refusal of a claim that nobody could decide.
 func noArbiter(ask protocol.ClaimAsk, told *protocol.ClaimTold, fallback string) error {
 	if told != nil && told.Waits != "" {
-		return fmt.Errorf("claim %.140q: %w: edge %s may have decided it, and has not answered", ask.Key, refusal.ErrNoArbiter, told.Waits)
+		return fmt.Errorf("claim %.140q: %w: edge %s decides it, and has not answered. If that edge stays away, an operator can run "+
+			"causeway cluster handover %s --from %[3]s", ask.Key, refusal.ErrNoArbiter, told.Waits, ask.Space)
+	}
+	if ask.Author != "" {
+		return fmt.Errorf("claim %.140q: %w: edge %s wrote the call, and the core cannot be asked (%s)", ask.Key, refusal.ErrNoArbiter, ask.Author, fallback)
 	}
 	return fmt.Errorf("claim %.140q: %w: the core cannot be asked (%s)", ask.Key, refusal.ErrNoArbiter, fallback)
 }

@@ -24,7 +24,7 @@ func AskLock(h Host, ask protocol.ClaimAsk) (granted bool, err error) {
 	told, fallback := AskUntilDecided(h, ask)
 	switch {
 	case told != nil && told.Waits != "":
-		return false, fmt.Errorf("%w: edge %s grants the locks of space %s", refusal.ErrNoArbiter, told.Waits, ask.Space)
+		return false, fmt.Errorf("%w: edge %s decides the locks of space %s, and has not agreed", refusal.ErrNoArbiter, told.Waits, ask.Space)
 	case fallback != "":
 		return false, fmt.Errorf("%w: locks in space %s need the core (%s)", refusal.ErrNoArbiter, ask.Space, fallback)
 	}

@@ -22,7 +22,6 @@ func testToolCallIsClaimedOnce(t *testing.T) {
 	const calls = 40
 	c := e2etest.NewCluster(t, 2)
 	e2etest.OpenCalls(t, c.CoreURL, "s", calls+2)
-	shareDefault(t, c)
 	c.Converge("default", c.URLs()...)
 	for i := range calls {
 		name := fmt.Sprintf("c%d", i)
@@ -91,29 +90,21 @@ func testToolCallIsClaimedOnce(t *testing.T) {
 	e2etest.StrictEverywhere(t, "s", c.URLs()...)
 }
 
-// shareDefault has all edges write the space default, so that none of them keeps it.
-func shareDefault(t *testing.T, c *e2etest.Cluster) {
-	t.Helper()
-	for i, s := range c.Sites {
-		e2etest.Call(t, "POST", s.URL+e2etest.Sessions, map[string]any{"id": fmt.Sprint("site-", i)}, 201, nil)
-	}
-	c.Converge("default", c.URLs()...)
-}
-
 // claimTask claims a task in the session s by tool and arguments, without the field fallback.
 func claimTask(t *testing.T, node, by, task string, want int) {
 	t.Helper()
 	e2etest.Call(t, "POST", e2etest.ToolURL(node, "s", "-", "claim"), map[string]any{"by": by, "tool": task}, want, nil)
 }
 
-// The only edge that writes a space decides there during a cut, and nobody else does.
+// The only edge that names a space decides there during a cut, and nobody else does.
 func TestOwnerOfASpaceDecidesAlone(t *testing.T) {
 	e2etest.Virtual(t, testOwnerOfASpaceDecidesAlone)
 }
 
 func testOwnerOfASpaceDecidesAlone(t *testing.T) {
-	c := e2etest.NewCluster(t, 2)
-	till, other := c.Sites[0], c.Sites[1]
+	c := e2etest.NewCluster(t, 1)
+	other, till := c.Sites[0], addTill(t, c, "till")
+	e2etest.Call(t, "POST", other.URL+e2etest.Sessions, map[string]any{"id": "of-the-office"}, 201, nil)
 	e2etest.Call(t, "POST", till.URL+e2etest.Sessions, map[string]any{"id": "s"}, 201, nil)
 	claimTask(t, till.URL, "till", "first", 201)
 	c.Converge("default", c.URLs()...)
@@ -170,7 +161,7 @@ func TestAuthorOfAGraphCallDecidesAlone(t *testing.T) {
 func testAuthorOfAGraphCallDecidesAlone(t *testing.T) {
 	c := e2etest.NewCluster(t, 2)
 	till, other := c.Sites[0], c.Sites[1]
-	shareDefault(t, c)
+	e2etest.Call(t, "POST", till.URL+e2etest.Sessions, map[string]any{"id": "site-0"}, 201, nil)
 	const messages = e2etest.Sessions + "/site-0/messages"
 	write := func(message string) {
 		t.Helper()

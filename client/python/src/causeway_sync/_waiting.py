@@ -24,6 +24,7 @@ class WaitingSession(TypedDict):
     labels: dict[str, str]
     approvals: NotRequired[list[Approval]]  # those without an outcome
     more_approvals: NotRequired[bool]  # the page had no room for all
+    waits_for: NotRequired[str]  # an edge that is away, and without which a call cannot be claimed
 
 
 class WaitingPage(TypedDict):

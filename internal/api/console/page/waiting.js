@@ -106,6 +106,7 @@ function row(one, previews, cards) {
     preview && lastMessage(preview),
     h("p", { className: "soft" }, h("b", {}, `for ${span(since(one.since))}`), " · since ", moment(one.since), ` · in ${one.space}`),
     cards,
+    one.waits_for && h("p", { className: "soft" }, `The call can run only when ${one.waits_for} is back, or an operator hands it over.`),
     one.more_approvals && h("p", { className: "soft" }, "Open the conversation to see its other approvals."),
   );
 }

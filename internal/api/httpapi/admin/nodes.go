@@ -55,12 +55,14 @@ type invitationSchema struct {
 	For     string `json:"for,omitempty" doc:"how long it holds, like 30m or 90d; absent: 1h"`
 	Approve bool   `json:"approve,omitempty" doc:"let each node in only after its key was approved"`
 	Force   bool   `json:"force,omitempty" doc:"also if a connected or retiring node has the name; that node is out when the new one joins"`
+	KeptBy  string `json:"kept_by,omitempty" doc:"the edge that goes on deciding claims and locks in the spaces that it shares with the new node"`
 }
 
 // invitationAnswer is a line that lets nodes join.
 type invitationAnswer struct {
-	Invitation string    `json:"invitation" doc:"whoever has it can join"`
-	Expires    time.Time `json:"expires_at"`
+	Invitation string              `json:"invitation" doc:"whoever has it can join"`
+	Expires    time.Time           `json:"expires_at"`
+	Shared     []trust.SharedSpace `json:"shared,omitempty" doc:"the spaces that get a second edge"`
 }
 
 // administrator returns the function that changes the cluster's nodes, and notes its target for the audit log.
@@ -197,7 +199,7 @@ func (a *Handlers) invite(w http.ResponseWriter, r *http.Request) error {
 		return fmt.Errorf("want one invitation, have %d", len(told.Invitations))
 	}
 	w.Header().Set("Cache-Control", "no-store")
-	return exchange.Reply(w, http.StatusCreated, &invitationAnswer{told.Invitations[0], ask.Invite.Until.UTC()})
+	return exchange.Reply(w, http.StatusCreated, &invitationAnswer{told.Invitations[0], ask.Invite.Until.UTC(), told.Shared})
 }
 
 func readInvitation(body []byte) (*trust.AdminAsk, error) {
@@ -219,6 +221,8 @@ func readInvitation(body []byte) (*trust.AdminAsk, error) {
 			if text, err = rd.String(v, name); err == nil && (life.UnmarshalText([]byte(text)) != nil || life <= 0) {
 				err = problem.New("invalid_body", `for is %.40q, want a duration like "30m" or "90d"`, text).At(name)
 			}
+		case "kept_by":
+			ask.Keeper, err = rd.String(v, name)
 		case "force":
 			ask.Force, err = rd.Bool(v, name)
 		case "approve":
