@@ -9,6 +9,7 @@ var laws = [...]string{
 	"a give-up keeps the chain",
 	"a memory snapshot keeps its origin",
 	"a new baseline covers each feed that it can",
+	"a node can claim the calls that it wrote",
 	"a node shows what it has acknowledged (I6)",
 	"a node that is refilled denies no session",
 	"a node writes under its stored origin",
