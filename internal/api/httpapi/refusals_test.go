@@ -125,6 +125,18 @@ func failing(err error) func(*fixture) *http.Request {
 	}
 }
 
+// claimAfter asks for the approval of a new call, sends a decision unless it is empty, and returns a claim of the call.
+func claimAfter(decision, claim string) func(*fixture) *http.Request {
+	return func(f *fixture) *http.Request {
+		f.do(request("POST", at("s-1", "messages"), `{"role":"assistant","tool_calls":[{"id":"c-3","function":{"name":"f","arguments":"{\"n\":1}"}}]}`))
+		f.do(request("PUT", at("s-1", "tools/c-3/approval"), `{"tool":"f","arguments":{"n":1}}`))
+		if decision != "" {
+			f.do(request("POST", at("s-1", "tools/c-3/decision"), decision))
+		}
+		return request("POST", at("s-1", "tools/c-3/claim"), claim)
+	}
+}
+
 func unsized(r *http.Request) *http.Request {
 	r.ContentLength = -1
 	return r
@@ -277,6 +289,11 @@ func stateRefusals() []badInput {
 			post("context/ops", `{"ops":[{"op":"add","path":"/full","by":1}]}`)},
 		{"result of a call that nobody made", 409, "tool_call_unknown", failing(session.ErrNoCall)},
 		{"second result of a call", 409, "tool_call_answered", failing(session.ErrCallAnswered)},
+		{"claim of a call that waits for staff", 409, "approval_waits", claimAfter("", `{"by":"x"}`)},
+		{"claim of a refused call", 409, "approval_refused", claimAfter(`{"verdict":"refuse"}`, `{"by":"x"}`)},
+		{"claim with other arguments than staff decided", 409, "approval_differs",
+			claimAfter(`{"verdict":"change","arguments":{"n":2}}`, `{"by":"x","tool":"f","arguments":{"n":1}}`)},
+		{"claim after the end of its approval", 409, "approval_ended", failing(session.ErrApprovalEnded)},
 		{"claim of what another executor has", 409, "tool_claimed", post("tools/c-1/claim", `{"by":"somebody else"}`)},
 		{"other result of a call that is done", 409, "tool_done",
 			func(f *fixture) *http.Request {

@@ -48,7 +48,7 @@ func TestEveryCheckBelongsToAStage(t *testing.T) {
 	t.Parallel()
 	noChecks := []string{"help", "build", "dev", "assistant", "generate", "test-packages", "bench", "mistakes", "cover", "clean"}
 	partsOfOthers := []string{"quick", "check", "assistant-test", "frameworks-test", "langgraph-tests", "sim", "release",
-		"pairs-setups", "backups", "links"}
+		"pairs-setups", "agents", "backups", "links"}
 	var staged []string
 	for _, stage := range append(wordsAfter(t, ".ci/run", `(?:landing|long)=\(`), "explore") {
 		staged = append(staged, targetsOf(t, stage)...)

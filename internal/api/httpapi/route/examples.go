@@ -33,6 +33,7 @@ complete-tool {"claim": "edge-1~k3x9a0qz.17", "result": "shelf 3"}
 ask-approval {"tool": "refund", "arguments": {"amount": 20}}
 decide-approval {"verdict": "change", "arguments": {"amount": 15}, "reason": "The box is missing."}
 close-approval {"state": "ran", "arguments": {"amount": 15}}
+fail-approval {"reason": "The tool has no member total."}
 say-signal {"kind": "typing", "ttl": "10s"}
 list-session-changes ?wait=30s
 list-space-changes ?limit=10
