@@ -17,6 +17,9 @@ func (d *generator) uploadBatches() {
 	// Whatever is written must get through in the end, also one frame at a time.
 	const callsForEachOp = 300
 	p.FrameOps = 1 + d.rng.IntN(2) + len(p.AllCalls(d.seed))/callsForEachOp
+	if p.Corrections > 0 { // they come with a backlog of hundreds of ops, which are no calls
+		p.FrameOps += 2
+	}
 	if d.oneIn(2) {
 		p.OpenBatches = 1
 		d.returnTogether()
