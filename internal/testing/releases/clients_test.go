@@ -130,8 +130,12 @@ func TestTypeScriptDeclarations(t *testing.T) {
 	need.Full(t)
 	dir, args := t.TempDir(), tscArgs(t)
 	writeFile(t, filepath.Join(dir, "package.json"), []byte(`{"type": "module"}`))
+	// Shim for 0.8.0: its outcomes have three states. The upgrade notes tell programs that read the state to expect three more.
+	const states = `"ran" | "refused" | "dropped"`
+	released := strings.NewReplacer(states+";", states+` | "unknown" | "handed" | "expired";`, `Outcome["state"]`, states).
+		Replace(string(Last.git(t, "show", Last.Commit+":client/js/causeway.d.ts")))
 	for name, text := range map[string][]byte{
-		"causeway.d.ts":   Last.git(t, "show", Last.Commit+":client/js/causeway.d.ts"),
+		"causeway.d.ts":   []byte(released),
 		"today.d.ts":      readFile(t, filepath.Join(need.Repository(t), "client/js/causeway.d.ts")),
 		"declarations.ts": readFile(t, "testdata/declarations.ts"),
 	} {
