@@ -334,3 +334,23 @@ test("a change does not reach a later call with its id in a subgraph", async (t)
   await bank.decide({ 6: "approve" });
   assert.deepEqual([await bank.outcomes(), bank.paid], [["5 handed 2", "6 handed 6"], [2, 6]]);
 });
+
+test("a subgraph does not get an answer twice after a crash", async (t) => {
+  const bank = bankOf(t), graph = bank.shapes.subgraph({ review: reviewEach }), { checkpointer } = graph, { putWrites } = checkpointer;
+  const end = await bank.ask(graph, "refund:5 refund:900");
+  await bank.waiting();
+  await end();
+  await bank.decide({ 5: "approve" });
+  // The subgraph stores its next question, and the root graph does not.
+  const { mock } = t.mock.method(checkpointer, "putWrites", async (config, writes, ...rest) => {
+    if (config.configurable.checkpoint_ns || writes.every(([channel]) => channel !== "__interrupt__")) await putWrites.call(checkpointer, config, writes, ...rest);
+  });
+  const [{ interrupts: [{ id }] }] = (await graph.getState(bank.config)).tasks;
+  await graph.invoke(new Command({ resume: { [id]: "approve" } }), bank.config);
+  mock.restore();
+  bank.start(graph);
+  await bank.eventually(async () => bank.paid.length || (await bank.session.approvals()).length === 2);
+  assert.deepEqual(bank.paid, []);
+  await bank.decide({ 900: "approve" });
+  assert.deepEqual(await bank.outcomes(), ["5 ran 5", "900 ran 900"]);
+});

@@ -450,3 +450,17 @@ def test_a_change_does_not_reach_a_later_call_with_its_id_in_a_subgraph(name: st
         until(lambda: len(bank.chat.approvals()) == 2)
         bank.chat.decide(bank.chat.approvals()[1]["call"], "approve")
         assert (bank.outcomes(), bank.paid) == ({5: ("handed", 2), 6: ("handed", 6)}, [2, 6])
+
+
+def test_a_subgraph_does_not_get_an_answer_twice_after_a_crash(name: str, monkeypatch) -> None:
+    bank = Bank(name)
+    graph, put_writes = bank.graph("subgraph", review=review_each), bank.saver.put_writes
+    with bank.asked(graph, "refund:5 refund:900"):
+        (first,) = waiting(name)
+    bank.chat.decide(first["call"], "approve")
+    with monkeypatch.context() as patch:  # the subgraph stores its next question, and the root graph does not
+        patch.setattr(bank.saver, "put_writes", lambda c, *a: c["configurable"]["checkpoint_ns"] and put_writes(c, *a))
+        graph.invoke(Command(resume={graph.get_state(thread(name)).interrupts[0].id: "approve"}), thread(name))
+    with served(name, GraphHandler(Bank(name).graph("subgraph", review=review_each))):
+        until(lambda: len(bank.chat.approvals()) == 2 or "outcome" in bank.chat.approvals()[0])
+        assert [one["arguments"]["euros"] for one in bank.chat.approvals(open=True)] == [5, 900]

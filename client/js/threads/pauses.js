@@ -1,6 +1,6 @@
 // Finds the tool calls that are open where an interrupt was raised, in the root graph or a subgraph. It does no IO.
 
-import { INTERRUPT, TASKS } from "@langchain/langgraph-checkpoint";
+import { INTERRUPT, RESUME, TASKS } from "@langchain/langgraph-checkpoint";
 import { placeOf } from "./archive.js";
 import { fromStored, isMessage } from "./messages.js";
 
@@ -60,18 +60,45 @@ export const callsIn = ({ args }) => [args?.lg_tool_call ?? args].flat().filter(
 export const lastAsking = ({ thread }, entry, task) =>
   thread.archive.tasks(placeOf(entry)).findLast((one) => one.task === task && one.writes.some(([, channel]) => channel === INTERRUPT));
 
+/** The live checkpoints of subgraphs, the innermost first. @param {Reader} reader */
+const subgraphsOf = ({ thread: { archive, live } }) =>
+  live.map((name) => archive.entry(name)).filter(({ kind, ns }) => kind === "checkpoint" && ns).sort((a, b) => b.ns.length - a.ns.length);
+
+/** The unfinished tasks of a checkpoint that have stopped at an interrupt. @param {Reader} reader @param {Entry} entry @param {string} interrupt */
+async function askersOf({ thread, values }, entry, interrupt) {
+  const found = [];
+  for (const { task, value } of thread.archive.interruptWrites(entry)) {
+    if ([await values.decode(value)].flat().some(({ id }) => id === interrupt)) found.push(task);
+  }
+  return found;
+}
+
+/**
+ * Whether a subgraph has taken an interrupt's answer since the root graph stored that interrupt.
+ *
+ * An agent can die before the root graph has stored the next question. LangGraph would then take a repeated answer for the
+ * answer to that next question.
+ * @param {Reader} reader @param {Entry} root @param {string} task @param {string} interrupt
+ */
+export async function isAnsweredInside(reader, root, task, interrupt) {
+  const askedAt = lastAsking(reader, root, task).at;
+  for (const entry of subgraphsOf(reader).filter(({ ns }) => ns.includes(task))) {
+    const later = reader.thread.archive.tasks(placeOf(entry)).filter(({ at, writes }) => at > askedAt && writes.some(([, channel]) => channel === RESUME));
+    const resumed = new Set(later.map((one) => one.task)), askers = await askersOf(reader, entry, interrupt);
+    if (askers.length || resumed.size) return askers.every((one) => resumed.has(one));
+  }
+  return false;
+}
+
 /**
  * Each graph stores an interrupt that it passes on, so the subgraphs are found by the interrupt's id.
  * @param {Reader} reader @param {Entry} root @param {string} task @param {string} interrupt
  */
 export async function pauseOf(reader, root, task, interrupt) {
-  const { thread: { archive, live }, values } = reader;
-  const subgraphs = live.map((name) => archive.entry(name)).filter(({ kind, ns }) => kind === "checkpoint" && ns);
-  for (const entry of subgraphs.sort((a, b) => b.ns.length - a.ns.length)) {
-    for (const write of archive.interruptWrites(entry)) {
-      const isOwn = [await values.decode(write.value)].flat().some(({ id }) => id === interrupt);
-      const pause = isOwn && await pauseIn(reader, entry, lastAsking(reader, entry, write.task).path);
-      if (pause && pause.calls.length) return pause;
+  for (const entry of subgraphsOf(reader)) {
+    for (const inner of await askersOf(reader, entry, interrupt)) {
+      const pause = await pauseIn(reader, entry, lastAsking(reader, entry, inner).path);
+      if (pause.calls.length) return pause;
     }
   }
   return pauseIn(reader, root, lastAsking(reader, root, task).path);

@@ -6,7 +6,7 @@ from typing import Any
 
 from langchain_core.messages import AIMessage, BaseMessage, ToolMessage
 
-from .archive import INTERRUPT, Entry, place_of
+from .archive import INTERRUPT, RESUME, Entry, place_of
 from .messages import from_stored
 from .reader import Reader
 
@@ -83,15 +83,39 @@ def last_asking(reader: Reader, entry: Entry, task: str) -> Entry:
     return max((one for one in own if any(w[1] == INTERRUPT for w in one["writes"])), key=lambda one: one["at"])
 
 
+def _subgraphs(reader: Reader) -> list[Entry]:
+    """Their live checkpoints, the innermost first."""
+    live = (reader.thread.archive.entries[name] for name in reader.thread.live)
+    found = (one for one in live if one["kind"] == "checkpoint" and one["ns"])
+    return sorted(found, key=lambda one: len(one["ns"]), reverse=True)
+
+
+def _askers(reader: Reader, entry: Entry, interrupt: str) -> list[str]:
+    """The unfinished tasks of a checkpoint that have stopped at an interrupt."""
+    raised = ((task, as_list(reader.values.decode(one))) for task, _, one in reader.thread.archive.interrupts(entry))
+    return [task for task, some in raised if any(getattr(one, "id", "") == interrupt for one in some)]
+
+
+def is_answered_inside(reader: Reader, root: Entry, task: str, interrupt: str) -> bool:
+    """Whether a subgraph has taken an interrupt's answer since the root graph stored that interrupt.
+
+    An agent can die before the root graph has stored the next question. LangGraph would then take a repeated answer for
+    the answer to that next question.
+    """
+    asked_at = last_asking(reader, root, task)["at"]
+    for entry in (one for one in _subgraphs(reader) if task in one["ns"]):
+        later = [one for one in reader.thread.archive.tasks.get(place_of(entry), {}).values() if one["at"] > asked_at]
+        resumed = {one["task"] for one in later if any(write[1] == RESUME for write in one["writes"])}
+        if (askers := set(_askers(reader, entry, interrupt))) or resumed:
+            return askers <= resumed
+    return False
+
+
 def pause_of(reader: Reader, root: Entry, task: str, interrupt: str) -> Pause:
     """Each graph stores an interrupt that it passes on, so the subgraphs are found by the interrupt's id."""
-    archive = reader.thread.archive
-    live = (archive.entries[name] for name in reader.thread.live)
-    subgraphs = [one for one in live if one["kind"] == "checkpoint" and one["ns"]]
-    for entry in sorted(subgraphs, key=lambda one: len(one["ns"]), reverse=True):
-        for inner, _, raised in archive.interrupts(entry):
-            is_own = any(getattr(one, "id", "") == interrupt for one in as_list(reader.values.decode(raised)))
-            if is_own and (pause := _pause_in(reader, entry, inner)).calls:
+    for entry in _subgraphs(reader):
+        for inner in _askers(reader, entry, interrupt):
+            if (pause := _pause_in(reader, entry, inner)).calls:
                 return pause
     return _pause_in(reader, root, task)
 

@@ -15,7 +15,18 @@ from .asks import Ask, Request, given_values, requests_of, stored_asks, with_app
 from .calls import NO_RESULT
 from .edits import edited_since
 from .messages import name_of
-from .pauses import SENDS, Pause, calls_in, has_list, messages_in, messages_of, open_calls, paused, written_results
+from .pauses import (
+    SENDS,
+    Pause,
+    calls_in,
+    has_list,
+    is_answered_inside,
+    messages_in,
+    messages_of,
+    open_calls,
+    paused,
+    written_results,
+)
 from .reader import Reader
 
 type Action = Literal["resume", "continue", "answer", "restart", "end", "fail"]
@@ -62,7 +73,7 @@ def next_step(reader: Reader, approvals: Sequence[Approval], policy: Policy) -> 
     for entry in entries:
         earlier = (archive.checkpoints[place] for place in archive.ancestry([entry]))
         known = with_approvals(stored_asks(reader, earlier), approvals)
-        requests = [one for one in requests_of(reader, entry) if not _is_answered(reader, one.ask)]
+        requests = [one for one in requests_of(reader, entry) if not _is_answered(reader, entry, one.ask)]
         pending = {one.ask for one in requests}
         asks = {ask: one for ask, one in known.items() if one["status"] != "closed" or ask in pending}
         decided = all(one["status"] != "waiting" for one in asks.values()) and pending <= asks.keys()
@@ -81,8 +92,10 @@ def next_step(reader: Reader, approvals: Sequence[Approval], policy: Policy) -> 
     return None
 
 
-def _is_answered(reader: Reader, ask: Ask) -> bool:
-    return ask.form != "gate" and len(given_values(reader, ask)) > ask.round
+def _is_answered(reader: Reader, entry: Entry, ask: Ask) -> bool:
+    if ask.form == "gate":
+        return False
+    return len(given_values(reader, ask)) > ask.round or is_answered_inside(reader, entry, ask.task, ask.interrupt)
 
 
 def _action(
