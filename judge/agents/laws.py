@@ -37,6 +37,7 @@ class Allowance(StrEnum):
     UNKNOWN = "unknown: a program died after the decision"
     HANDED = "not paid: a program without the gate died after the decision"
     UNSEEN = "handed: a program of an SDK died after a call was stopped, and only the call's result was left"
+    REJECTED_INSIDE = "handed: a middleware rejected an invalid change, and an outer agent gave the error to its model"
     CANNOT_TELL = "failed: the program's own interrupt names no call, or rejects the answer"
     HELD = "paid, and still open: another call of the run has failed; the record has the grant if there is a gate"
     TWICE_AFTER_DEATH = "twice: a program without the gate died"
@@ -189,7 +190,7 @@ class Verdict:
             self.require(Law.LATE, not self.is_overdue(approval, granted), str(given))
         on_record = any(state_of(approval) in ("ran", "unknown", "handed") for approval in approvals)
         states = [state_of(approval) for approval in approvals]
-        is_held = self.failed and states == ["open"] and "failure" not in approvals[0]
+        is_held = self.failed and states == ["open"]
         is_held = is_held and (self.shape.guard == "none" or "granted" in approvals[0])
         self.require(Law.OFF_RECORD, on_record, f"{given} is {states}", (Allowance.HELD, is_held))
 
@@ -224,12 +225,19 @@ class Verdict:
             case "unknown":
                 self.require(Law.UNTRUE, False, detail, (Allowance.UNKNOWN, self.died_after(decisions, outcome)))
             case "handed":
+                is_inner = (self.shape.language, self.shape.nesting, self.shape.asks) == (
+                    "javascript",
+                    "as_tool",
+                    "per_call",
+                )
+                is_rejected = is_inner and not entries and all(one.verdict == "invalid" for one in decisions)
                 is_unseen = not self.shape.asks and not entries and self.died_after(decisions, outcome)
                 self.require(
                     Law.UNTRUE,
                     decisions and (not gated or "tool" not in approval),
                     detail,
                     (Allowance.UNSEEN, is_unseen),
+                    (Allowance.REJECTED_INSIDE, is_rejected),
                 )
             case "refused":
                 self.require(Law.UNTRUE, any(decision.verdict == "refuse" for decision in decisions), detail)
