@@ -348,6 +348,10 @@ test("a subgraph does not get an answer twice after a crash", async (t) => {
   const [{ interrupts: [{ id }] }] = (await graph.getState(bank.config)).tasks;
   await graph.invoke(new Command({ resume: { [id]: "approve" } }), bank.config);
   mock.restore();
+  const takeover = await bank.session.takeOver("Ann").then(() => bank.session.document());
+  await graphHandler(graph)(/** @type {any} */ ({ session: bank.session, id: "answer-to-q", document: takeover, attempt: 1,
+    approvals: await bank.session.approvals(), signal: new AbortController().signal, write() {} }));
+  await bank.session.handBack("Ann"); // the run has waited, because a subgraph cannot be stopped before its model
   bank.start(graph);
   await bank.eventually(async () => bank.paid.length || (await bank.session.approvals()).length === 2);
   assert.deepEqual(bank.paid, []);

@@ -461,6 +461,10 @@ def test_a_subgraph_does_not_get_an_answer_twice_after_a_crash(name: str, monkey
     with monkeypatch.context() as patch:  # the subgraph stores its next question, and the root graph does not
         patch.setattr(bank.saver, "put_writes", lambda c, *a: c["configurable"]["checkpoint_ns"] and put_writes(c, *a))
         graph.invoke(Command(resume={graph.get_state(thread(name)).interrupts[0].id: "approve"}), thread(name))
-    with served(name, GraphHandler(Bank(name).graph("subgraph", review=review_each))):
+    handler, turns = GraphHandler(Bank(name).graph("subgraph", review=review_each)), []
+    bank.chat.take_over("Ann")
+    with served(name, lambda turn: turns.append(handler(turn)), resumes=True):
+        until(lambda: turns)
+        bank.chat.hand_back("Ann")  # the run has waited, because a subgraph cannot be stopped before its model
         until(lambda: len(bank.chat.approvals()) == 2 or "outcome" in bank.chat.approvals()[0])
         assert [one["arguments"]["euros"] for one in bank.chat.approvals(open=True)] == [5, 900]

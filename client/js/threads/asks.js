@@ -8,7 +8,7 @@ import { digest } from "../adapter.js";
 import { NO_TASK } from "./approvals.js";
 import { place, placeOf } from "./archive.js";
 import { WORD, nameOf } from "./messages.js";
-import { isAnsweredInside, lastAsking, pauseOf } from "./pauses.js";
+import { lastAsking, pauseOf } from "./pauses.js";
 
 /** @typedef {import("./archive.js").Entry} Entry */
 /** @typedef {import("./reader.js").Reader} Reader */
@@ -104,12 +104,9 @@ async function unnamedRequests(reader, entry, known, ended) {
 }
 
 /** Whether the task has taken an answer, and has failed afterwards. @param {Reader} reader @param {Ask} ask */
-export async function isAnswered(reader, ask) {
-  const { thread, values } = reader;
-  if (ask.form === "gate") return false;
-  if (await isAnsweredInside(reader, thread.archive.checkpoints.get(place("", ask.checkpoint)), ask.task, ask.interrupt)) return true;
+export async function isAnswered({ thread, values }, ask) {
   const given = thread.archive.writes(place("", ask.checkpoint)).find(({ task, channel }) => task === ask.task && channel === RESUME);
-  return Boolean(given) && (await values.decode(given.value)).length > ask.round;
+  return ask.form !== "gate" && Boolean(given) && (await values.decode(given.value)).length > ask.round;
 }
 
 /**

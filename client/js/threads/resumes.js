@@ -10,7 +10,7 @@ import { asksWith, isAbout, isAnswered, requestsOf } from "./asks.js";
 import { setFields } from "./attachments.js";
 import { NO_RESULT } from "./calls.js";
 import { editedSince } from "./edits.js";
-import { callsIn, hasList, messagesIn, openCalls, pauseIn, paused, sendsIn, upTo } from "./pauses.js";
+import { callsIn, hasList, isAnsweredInside, messagesIn, openCalls, pauseIn, paused, sendsIn, upTo } from "./pauses.js";
 
 /** @typedef {import("./asks.js").Ask} Ask */
 /** @typedef {import("./asks.js").Asked} Asked */
@@ -56,12 +56,19 @@ export async function nextStep(reader, approvals, policy) {
   const { archive, conversation } = reader.thread, entries = paused(reader);
   for (const entry of entries) {
     const known = asksWith(reader, upTo(reader, entry), approvals).filter(({ approval }) => approval), requests = [];
-    for (const request of await requestsOf(reader, entry)) if (!await isAnswered(reader, request.ask)) requests.push(request);
+    let inSubgraph = false;
+    for (const request of await requestsOf(reader, entry)) {
+      const { ask, pause } = request;
+      if (await isAnswered(reader, ask)) continue;
+      const isTaken = ask.form !== "gate" && await isAnsweredInside(reader, entry, ask.task, ask.interrupt);
+      if (!isTaken) requests.push(request);
+      inSubgraph ||= isTaken || Boolean(pause.entry.ns);
+    }
     const open = known.filter(({ approval }) => !approval.outcome), asks = known.filter((one) => open.includes(one) || isAmong(requests, one.ask));
     const hasWork = open.length || asks.length && asks.every(({ ask }) => ask.form === "gate"); // the gate tells of an ended approval
     const decided = open.every(({ approval }) => approval.decision) && requests.every((one) => asks.some(({ ask }) => ask.key === one.ask.key));
     // A takeover stops the root graph between its nodes, but cannot stop a subgraph before its model.
-    const needsModel = policy.silenced && (requests.some(({ pause }) => pause.entry.ns) || asks.some(({ ask }) => !ask.toolCall));
+    const needsModel = policy.silenced && (inSubgraph || asks.some(({ ask }) => !ask.toolCall));
     const halted = policy.breakpoints && !archive.writes(placeOf(entry)).length;
     if (!hasWork || !decided || needsModel || halted || await hasEnded(reader, entry)) continue;
     const turn = entry.turn ?? policy.turn, about = { keys: open.map(({ ask }) => ask.key), hasFailed: open.some(({ approval }) => approval.failure) };

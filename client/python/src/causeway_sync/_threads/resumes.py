@@ -73,12 +73,13 @@ def next_step(reader: Reader, approvals: Sequence[Approval], policy: Policy) -> 
     for entry in entries:
         earlier = (archive.checkpoints[place] for place in archive.ancestry([entry]))
         known = with_approvals(stored_asks(reader, earlier), approvals)
-        requests = [one for one in requests_of(reader, entry) if not _is_answered(reader, entry, one.ask)]
+        raised = [one for one in requests_of(reader, entry) if not _is_answered(reader, one.ask)]
+        requests = [one for one in raised if not _is_answered_inside(reader, entry, one.ask)]
         pending = {one.ask for one in requests}
         asks = {ask: one for ask, one in known.items() if one["status"] != "closed" or ask in pending}
         decided = all(one["status"] != "waiting" for one in asks.values()) and pending <= asks.keys()
         # A takeover stops the root graph between its nodes, but cannot stop a subgraph before its model.
-        in_subgraph = any(one.pause.entry["ns"] for one in requests)
+        in_subgraph = len(requests) < len(raised) or any(one.pause.entry["ns"] for one in requests)
         needs_model = policy.silenced and (in_subgraph or not all(ask.tool_call for ask in asks))
         halted = policy.breakpoints and not archive.writes(place_of(entry))
         keys = tuple(ask.key for ask, one in asks.items() if one["status"] != "closed")
@@ -92,10 +93,12 @@ def next_step(reader: Reader, approvals: Sequence[Approval], policy: Policy) -> 
     return None
 
 
-def _is_answered(reader: Reader, entry: Entry, ask: Ask) -> bool:
-    if ask.form == "gate":
-        return False
-    return len(given_values(reader, ask)) > ask.round or is_answered_inside(reader, entry, ask.task, ask.interrupt)
+def _is_answered(reader: Reader, ask: Ask) -> bool:
+    return ask.form != "gate" and len(given_values(reader, ask)) > ask.round
+
+
+def _is_answered_inside(reader: Reader, entry: Entry, ask: Ask) -> bool:
+    return ask.form != "gate" and is_answered_inside(reader, entry, ask.task, ask.interrupt)
 
 
 def _action(
