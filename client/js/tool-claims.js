@@ -102,12 +102,13 @@ async function runGranted(session, call, ruling, run) {
   const watch = new Watch(call, ruling), { approval } = call;
   let result, error, hasThrown = false;
   try {
+    watch.checkSignal();
     result = await run(watch.request);
   } catch (thrown) {
     [error, hasThrown] = [thrown, true];
   }
   const isPaused = error?.is_bubble_up && error.name !== "ParentCommand" || await isRejection(error); // the tool starts again
-  if (isPaused || ["altered", "invalid"].includes(watch.state)) await gate.giveBack(session, ruling);
+  if (isPaused || ["altered", "invalid", "stopped"].includes(watch.state)) await gate.giveBack(session, ruling);
   else {
     /** @type {any} */
     const content = ToolMessage.isInstance(result) && isJson(result.content) ? result.content : "This call has run.";

@@ -358,3 +358,16 @@ test("a subgraph does not get an answer twice after a crash", async (t) => {
   await bank.decide({ 900: "approve" });
   assert.deepEqual(await bank.outcomes(), ["5 ran 5", "900 ran 900"]);
 });
+
+test("a run that is stopped while its call is granted uses nothing up", async (t) => {
+  const bank = bankOf(t, { approve }), graph = bank.shapes.agent(), stop = new AbortController();
+  await graph.invoke({ messages: [{ role: "user", content: "refund:5" }] }, bank.config);
+  await bank.decide({ 5: "approve" });
+  const sessions = Object.getPrototypeOf(bank.session), { claim: send } = sessions, completed = t.mock.method(sessions, "complete");
+  const { mock } = t.mock.method(sessions, "claim", function (...given) { return send.apply(this, given).finally(() => stop.abort()); });
+  await assert.rejects(graph.invoke(null, { ...bank.config, signal: stop.signal }));
+  mock.restore();
+  await until(() => completed.mock.calls[0]?.result);
+  await graph.invoke(null, bank.config);
+  assert.deepEqual([await bank.outcomes(), bank.paid], [["5 ran 5"], [5]]);
+});

@@ -79,7 +79,7 @@ async function misfitOf({ schema }, decided, proposed) {
 
 /** Sees whether the tool of a granted call is entered, and keeps it from starting with other arguments. */
 export class Watch {
-  /** @type {"unseen" | "altered" | "invalid" | "entered"} */
+  /** @type {"unseen" | "altered" | "invalid" | "stopped" | "entered"} */
   state = "unseen";
 
   /** @param {Call} call @param {import("../gate.js").Ruling} ruling */
@@ -95,6 +95,7 @@ export class Watch {
         this.state = "invalid";
         return new ToolMessage({ content, tool_call_id: toolCall.id, name: toolCall.name, status: "error" });
       }
+      this.checkSignal();
       try {
         return await tool.invoke(input, config);
       } catch (error) {
@@ -105,5 +106,12 @@ export class Watch {
     };
     const decidedCall = differs(toolCall.args) ? { ...toolCall, args: decided } : toolCall;
     this.request = approval ? { ...request, toolCall: decidedCall, tool: tool && withInvoke(tool, invoke) } : request;
+  }
+
+  /** LangChain does not start a tool whose run was stopped, as by a takeover. Its error would look like the tool's own. */
+  checkSignal() {
+    const { signal } = this.request.runtime;
+    if (signal?.aborted) this.state = "stopped";
+    signal?.throwIfAborted();
   }
 }
