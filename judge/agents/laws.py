@@ -35,6 +35,7 @@ class Allowance(StrEnum):
     INVALID = "not paid: the changed arguments do not fit the tool"
     GUARDRAIL = "not paid: the program's guardrail rejects the call"
     UNKNOWN = "unknown: a program died after the decision"
+    CANCELLED = "unknown: staff took over, which stops a run"
     HANDED = "not paid: a program without the gate died after the decision"
     UNSEEN = "handed: a program of an SDK died after a call was stopped, and only the call's result was left"
     REJECTED_INSIDE = "handed: a middleware rejected an invalid change, and an outer agent gave the error to its model"
@@ -142,6 +143,10 @@ class Verdict:
                 return several and self.shape.nesting == "as_tool"
         return self.shape.asks == "schema"
 
+    def was_stopped(self) -> bool:
+        """Whether `serve` may have stopped a run."""
+        return self.shape.served and "takeover" in self.facts.steps
+
     def was_offline(self) -> bool:
         claims_first = self.shape.guard == "claim" and self.shape.asks in ("inside", "schema")
         is_told = any("the site is offline" in history for history in self.facts.histories)
@@ -174,7 +179,7 @@ class Verdict:
             (Allowance.OFFLINE, self.was_offline()),
             (Allowance.AFTER_REFUSAL, self.shape.asks == "review" and follows_refusal),
             (Allowance.OVERTAKEN, rivals - {site} and any(self.plan.weather.cuts)),
-            (Allowance.TAKEN_OVER, "takeover" in self.facts.steps and self.shape.served),
+            (Allowance.TAKEN_OVER, self.was_stopped()),
             (Allowance.LOST, self.facts.proposals[ticket].life.died),
         )
 
@@ -223,7 +228,13 @@ class Verdict:
                 self.require(Law.NOT_BEGUN, entries, detail)
                 self.require(Law.UNTRUE, not entries or (gated and seen), f"{detail} with {outcome.get('arguments')}")
             case "unknown":
-                self.require(Law.UNTRUE, False, detail, (Allowance.UNKNOWN, self.died_after(decisions, outcome)))
+                self.require(
+                    Law.UNTRUE,
+                    False,
+                    detail,
+                    (Allowance.UNKNOWN, self.died_after(decisions, outcome)),
+                    (Allowance.CANCELLED, self.was_stopped()),
+                )
             case "handed":
                 is_inner = (self.shape.language, self.shape.nesting, self.shape.asks) == (
                     "javascript",
