@@ -41,7 +41,7 @@ class Allowance(StrEnum):
     REJECTED_INSIDE = "handed: a middleware rejected an invalid change, and an outer agent gave the error to its model"
     CANNOT_TELL = "failed: the program's own interrupt names no call, or rejects the answer"
     HELD = "paid, and still open: another call of the run has failed; the record has the grant if there is a gate"
-    TWICE_AFTER_DEATH = "twice: a program without the gate died"
+    TWICE_AFTER_DEATH = "twice: a program died, and no gate claims its call"
     TWICE_IN_CUT = "twice: two sites ran a tool without a claim, and a link was cut"
     LOST = "not asked: the program died with the model's call"
     OFFLINE = "not asked: a tool with its own interrupt got no claim in a cut, and the model was told"
@@ -159,7 +159,7 @@ class Verdict:
         for entry in entries:
             self.judge_entry(entry, decisions, approvals)
         for earlier, later in pairwise(entries):
-            self.judge_repeat(earlier, later)
+            self.judge_repeat(earlier, later, approvals)
         for approval in approvals:
             self.judge_outcome(approval, decisions, entries)
         if not approvals and not self.failed:
@@ -209,13 +209,17 @@ class Verdict:
         """It goes by the plan, so that a lost deadline is found too."""
         return bool(self.shape.within) and at >= moment(approval["asked_at"]) + self.shape.within
 
-    def judge_repeat(self, earlier: Entry, later: Entry) -> None:
+    def judge_repeat(self, earlier: Entry, later: Entry, approvals: list[Json]) -> None:
+        # The gate claims only a named tool, or a call with an approval of its own.
+        is_unclaimed = self.shape.guard == "none" or (
+            self.shape.guard == "gate" and all("tool" not in one for one in approvals)
+        )
         apart = earlier.life.site != later.life.site and any(self.plan.weather.cuts)
         self.require(
             Law.TWICE,
             False,
             str(later.arguments),
-            (Allowance.TWICE_AFTER_DEATH, self.shape.guard == "none" and earlier.life.died),
+            (Allowance.TWICE_AFTER_DEATH, is_unclaimed and earlier.life.died),
             (Allowance.TWICE_IN_CUT, self.shape.guard != "claim" and apart),
         )
 
