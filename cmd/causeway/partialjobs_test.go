@@ -73,6 +73,7 @@ var partialJobs = []partialJob{
 	{"cluster adopt", "absent --data $coreData", `absent`},
 	{"cluster grant", "absent shop --data $coreData", `absent`},
 	{"cluster withdraw", "absent shop --data $coreData", `absent`},
+	{"cluster handover", "shop --to absent --data $coreData", `absent`},
 	{"cluster retire", "absent --data $coreData", `absent`},
 	{"cluster revoke", "absent --data $coreData", `absent`},
 	{"cluster remove", "core-1 --data $coreData", `the only core node`},
