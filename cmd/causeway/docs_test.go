@@ -128,6 +128,7 @@ func TestDocs(t *testing.T) {
 			case e.language == "console" && e.page == "docs/secure/erasure.md": // TestMistakesOfDocs runs it
 			case e.language == "console" && e.page == "docs/operate/regions.md": // TestRegionsOfDocs runs it
 			case e.file != "" && e.page == "docs/develop/testing.md": // integrations/openai runs it
+			case e.language == "js" && e.page == "docs/develop/serving.md": // integrations/js runs it
 			case e.file != "" && e.page == "docs/secure/tablet.md": // integrations/network runs it
 			case e.language == "console" && e.page == "docs/operate/cluster.md": // integrations/network and docstwo_test.go run it
 			case e.language == "console" && e.page == "README.md": // repeats commands of that page and of the simulator's guide
