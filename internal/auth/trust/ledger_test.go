@@ -29,6 +29,14 @@ func (f founded) record(t testing.TB, name string, body any) trust.Record {
 	return r
 }
 
+// A decoder reuses the memory of the record that it fills. That memory must not be the signer's certificate.
+func TestRecordSharesNoMemoryWithItsSigner(t *testing.T) {
+	t.Parallel()
+	acme := found(t, "acme")
+	clear(acme.record(t, "first", 1).Issuer)
+	addAll(t, acme.ledger(t), acme.record(t, "second", 2))
+}
+
 // TestLedgerOrder adds the same records in all kinds of order: what they come to is the same.
 func TestLedgerOrder(t *testing.T) {
 	t.Parallel()

@@ -1,6 +1,7 @@
 package trust
 
 import (
+	"bytes"
 	"crypto"
 	"crypto/sha256"
 	"crypto/x509"
@@ -36,7 +37,7 @@ func (r Record) signed() []byte {
 
 // Sign writes a record with the key of a core node's issuer.
 func Sign(rand io.Reader, issuer Signer, name string, body json.RawMessage) (r Record, err error) {
-	r = Record{Name: name, Body: body, Issuer: issuer.Certificate.Raw}
+	r = Record{Name: name, Body: body, Issuer: bytes.Clone(issuer.Certificate.Raw)}
 	r.Signature, err = issuer.Key.Sign(rand, r.signed(), crypto.SHA256)
 	return r, err
 }

@@ -323,10 +323,11 @@ func (l *Ledger) Write(ctx context.Context, name string, body any) (first bool, 
 	if err != nil {
 		return false, err
 	}
-	if err := json.Unmarshal(data, &r); err != nil {
+	var earlier trust.Record
+	if err := json.Unmarshal(data, &earlier); err != nil {
 		return false, err
 	}
-	return false, l.take(r, true)
+	return false, l.take(earlier, true)
 }
 
 // Note makes a record that counts at once at this node; the others are told by Run.
