@@ -62,8 +62,10 @@ export async function readState(session, { call, of, approval }) {
  */
 export async function claimRun(session, run, { fallback, patience }) {
   const body = { tool: RUN, arguments: { run }, fallback }, ruling = await ask(session, body);
-  const over = ruling.kind === "begun" && !isRunning(ruling, patience) && ruling.tool.claim.id;
-  return over ? ask(session, { ...body, over }) : ruling;
+  if (ruling.kind !== "begun" || isRunning(ruling, patience)) return ruling;
+  const { id: over, by } = ruling.tool.claim;
+  // If the core has granted a claim that never arrived, there is nothing to replace. All programs claim its successor.
+  return over ? ask(session, { ...body, over }) : claimRun(session, [run, by], { fallback, patience });
 }
 
 /**
@@ -72,7 +74,7 @@ export async function claimRun(session, run, { fallback, patience }) {
  */
 export function isRunning({ kind, tool }, patience) {
   if (kind !== "begun" || tool.status === "done") return false;
-  return !tool.claim.id || Date.now() - Date.parse(String(tool.claim.at)) < patience; // without an id, only the core knows of the claim
+  return !tool.claim.at || Date.now() - Date.parse(String(tool.claim.at)) < patience;
 }
 
 /** @param {Session} session @param {Record<string, any>} claimed @returns {Promise<Ruling>} */

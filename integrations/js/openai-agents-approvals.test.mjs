@@ -6,6 +6,7 @@ import { ScriptedModel, assistantMessage, functionCall } from "@openai/agents-co
 import { z } from "zod";
 import { chatStore } from "@causeway-sync/client/ai-sdk";
 import { CausewaySaver, toolClaims } from "@causeway-sync/client/langgraph";
+import { Problem } from "@causeway-sync/client";
 import { CausewaySession } from "@causeway-sync/client/openai-agents";
 import { claimableIn } from "../../client/js/approvals.js";
 import { running } from "../../client/js/serve-turn.js";
@@ -260,4 +261,14 @@ test("a bad deadline is refused where it is given", async () => {
     for (const within of ["30m", "30", 0, -1, NaN, Infinity, null]) await assert.rejects(use(within), refusal);
     await use(60_000);
   }
+});
+
+test("a run goes on after a grant that never arrived", async (t) => {
+  const { session, ordered, go } = await paused(), sessions = Object.getPrototypeOf(session), { claim } = sessions;
+  await session.decide("call_4750", "approve");
+  const lost = new Problem(/** @type {any} */ ({ status: 409, code: "tool_claimed", tool: { status: "claimed", claim: { by: "gone", at: "2026-01-01T10:00:00Z" } } }));
+  t.mock.method(sessions, "claim", function (call, body, options) {
+    return typeof body.arguments.run?.[0] === "string" ? Promise.reject(lost) : claim.call(this, call, body, options);
+  });
+  assert.deepEqual([await go({ patience: Infinity }), (await go()).finalOutput, ordered], [null, "Done.", [4750]]);
 });

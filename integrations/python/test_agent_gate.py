@@ -297,3 +297,18 @@ async def test_two_paused_runs_of_an_agent_as_a_tool_keep_their_own_states(name)
     for one in bank.chat.approvals(open=True):
         bank.chat.decide(one["call"], "approve")
     assert (await bank.resume(), await bank.resume(), sorted(bank.paid)) == ("done", "done", [6, 7, 90])
+
+
+async def test_a_run_goes_on_after_a_grant_that_never_arrived(name, monkeypatch):
+    claim = _gate._claim
+
+    def first_is_lost(calls, body, **options):
+        if isinstance(body["arguments"].get("run"), str):
+            lost = {"by": "gone", "at": "2026-01-01T10:00:00Z"}
+            return Ruling("begun", {"key": "", "status": "claimed", "claim": lost})
+        return (yield from claim(calls, body, **options))
+
+    bank = await Bank(name).pause(5)
+    bank.decide(5, "approve")
+    monkeypatch.setattr(_gate, "_claim", first_is_lost)
+    assert (await bank.resume(patience=1e10), await bank.resume(), bank.paid) == (None, "done", [5])

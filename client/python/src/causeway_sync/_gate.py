@@ -99,9 +99,12 @@ def claim_run(calls: SessionCalls, name: Any, *, fallback: bool | None, patience
     """Claims the right to go on with a paused run. A claim that is older than ``patience`` seconds is taken over."""
     body = {"tool": RUN_CLAIM, "arguments": {"run": name}, "fallback": fallback}
     ruling = yield from _claim(calls, body)
-    if ruling.kind == "begun" and not ruling.is_running(patience) and (held := ruling.tool["claim"].get("id")):
+    if ruling.kind != "begun" or ruling.is_running(patience):
+        return ruling
+    if held := ruling.tool["claim"].get("id"):
         return (yield from _claim(calls, {**body, "over": held}))
-    return ruling
+    # The core has granted a claim that never arrived, so there is nothing to replace. All programs claim its successor.
+    return (yield from claim_run(calls, [name, ruling.tool["claim"]["by"]], fallback=fallback, patience=patience))
 
 
 def _claim(calls: SessionCalls, body: dict[str, Any], takes_back: bool = True) -> Steps[Ruling]:
