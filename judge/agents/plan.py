@@ -62,7 +62,8 @@ class Plan:
     def patience(self) -> int:
         """The seconds after which a program takes a silent one for dead. On a busy machine, a twin can be slow."""
         steps = {step.split()[0] for steps in self.rounds for step in steps}
-        if not (self.weather.kills or any(call.death for call in self.calls) or steps & set(DEATHS)):
+        stops = {*DEATHS, "takeover"}  # a takeover can cancel a handler while its claim is under way
+        if not (self.weather.kills or any(call.death for call in self.calls) or steps & stops):
             return 600
         return 15 if "twin" in steps else 2
 
