@@ -47,6 +47,7 @@ export class Conversation {
   #open = "[]"; // the open approvals when those questions were settled
   #ended = []; // see endedUnseen
   #resumed = ""; // the resumeKey of the decisions that the handler has had and has left open
+  #expired = 0; // how many approvals had expired when those decisions were last looked at
   #endRest = () => {};
 
   constructor(agent, id) {
@@ -127,6 +128,7 @@ export class Conversation {
     const { answer, overdue } = await this.#review(document, approvals), known = marks(document);
     if (this.#open !== JSON.stringify(approvals)) [this.#open, this.#ended, this.#settled] = [JSON.stringify(approvals), [], []];
     const due = approvals.length ? approvals : this.#ended, isDue = due.length > 0 && approvals.every(({ decision }) => decision);
+    if (approvals.length && this.#resumed === resumeKey(due, document)) await this.#lookForExpiries();
     if (this.#settings.resumes && isDue && this.#resumed !== resumeKey(due, document)) return this.#resume(due, document);
     const work = [...answer, ...overdue]
       .map((message) => ({ message, question: message.id, retry: pendingRetry(known.get(message.id)), overdue: overdue.includes(message) }));
@@ -144,6 +146,13 @@ export class Conversation {
     else if (next.overdue) await this.#conclude(takenOver(document) ? "takeover" : "expired"); // the claim stays open for a higher maxAge
     else return this.#answer(next.message, document, tool);
     return 0;
+  }
+
+  /** A handler may have left decisions open because it asked for a further approval. The expiry of that one leaves them unchanged. */
+  async #lookForExpiries() {
+    const expired = (await this.#readApprovals(false)).filter(({ outcome }) => outcome?.state === "expired").length;
+    if (expired > this.#expired) this.#resumed = "";
+    this.#expired = expired;
   }
 
   async #readApprovals(open) {

@@ -155,6 +155,22 @@ test("a handler learns of an approval that has expired before its turn ended", a
   await until(async () => (await session.messages()).messages.at(-1).content === "expired");
 });
 
+test("a handler gets a decision again when a further approval has expired", async (t) => {
+  const id = crypto.randomUUID(), session = clientOf(edges[0]).session(id), stop = new AbortController();
+  async function handler() {
+    if ((await session.approvals()).length === 2) return void await session.closeApproval("first", "refused");
+    await session.askApproval("second", { question: "And this?", within: 1 });
+    await until(async () => (await session.approvals())[1].outcome);
+  }
+  await session.open({ labels: { test: id } });
+  await session.append({ role: "assistant", content: "I will order both." });
+  await session.askApproval("first", { question: "Order?" });
+  await session.decide("first", "refuse");
+  const serving = serve(clientOf(edges[0]), handler, { label: `test=${id}`, resumes: true, signal: stop.signal });
+  t.after(() => { stop.abort(); return serving; });
+  await until(async () => (await session.approvals())[0].outcome);
+});
+
 test("bad options are refused", async () => {
   await assert.rejects(serve(clientOf(edges[0]), () => {}, { concurrency: 0 }), /concurrency/);
   await assert.rejects(serve(clientOf(edges[0]), () => {}, { space: "no space" }), { code: "bad_name" });

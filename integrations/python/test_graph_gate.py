@@ -468,3 +468,20 @@ def test_a_subgraph_does_not_get_an_answer_twice_after_a_crash(name: str, monkey
         bank.chat.hand_back("Ann")  # the run has waited, because a subgraph cannot be stopped before its model
         until(lambda: len(bank.chat.approvals()) == 2 or "outcome" in bank.chat.approvals()[0])
         assert [one["arguments"]["euros"] for one in bank.chat.approvals(open=True)] == [5, 900]
+
+
+def test_a_handler_gets_a_decision_again_when_a_further_approval_has_expired(name: str) -> None:
+    chat = CLIENTS[0].session(name)
+
+    def handler(_: Any) -> None:
+        if len(chat.approvals()) == 2:
+            chat.close_approval("first", "refused")
+        else:
+            chat.ask_approval("second", question="And this?", within=0.001)
+            until(lambda: "outcome" in chat.approvals()[1])
+
+    with served(name, handler, resumes=True):
+        chat.append({"role": "assistant", "content": "I will order both."})
+        chat.ask_approval("first", question="Order?")
+        chat.decide("first", "refuse")
+        until(lambda: "outcome" in chat.approvals()[0])

@@ -62,6 +62,7 @@ class Conversation:
         self.settled: set[tuple[str, str]] = set()  # questions and retries that are done, although no answer is here
         self.open: list[Approval] = []  # the open approvals when those questions were settled
         self.ended: list[Approval] = []  # see `ended_unseen`
+        self.expired = 0  # approvals, at the last look
         self.resumed: object = None  # the decisions that the handler has had and has left open
 
     async def run(self) -> None:
@@ -126,6 +127,8 @@ class Conversation:
         if approvals != self.open:
             self.open, self.ended, self.settled = approvals, [], set()
         due = (approvals or self.ended) if all("decision" in one for one in approvals) else []
+        if approvals and self.resumed == (due, taken_over(document)):
+            await self.look_for_expiries()
         if self.settings.resumes and due and self.resumed != (due, taken_over(document)):
             return await self.resume(due, document)
         work = {(q["id"], pending_retry(known.get(q["id"], {}))): q for q in agenda.answer + agenda.overdue}
@@ -152,6 +155,17 @@ class Conversation:
         else:
             return await self.answer(work[key], document, tool)
         return 0
+
+    async def look_for_expiries(self) -> None:
+        """A handler may have left decisions open because it asked for a further approval.
+
+        The expiry of that approval leaves those decisions unchanged, and the handler must get them again.
+        """
+        known = await self.session._run(read_approvals(self.session._calls, open=False))
+        expired = sum("outcome" in one and one["outcome"]["state"] == "expired" for one in known)
+        if expired > self.expired:
+            self.resumed = None
+        self.expired = expired
 
     async def read_open_approvals(self, document: Document) -> list[Approval]:
         if document["labels"].get("waiting.approval") != "yes":
