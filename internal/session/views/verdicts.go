@@ -185,7 +185,9 @@ func (v *Verdicts) Apply(p *session.ModelPage, shown func(slot uint64) bool, all
 	}
 	for i := range p.Messages {
 		m := &p.Messages[i]
-		m.Open = m.Open && !slices.ContainsFunc(p.Held, func(call session.OpenCall) bool { return call.ID == m.ToolCallID })
+		// A call that waits for staff may still get its result, so its placeholder stays provisional.
+		neverRuns := func(call session.OpenCall) bool { return call.ID == m.ToolCallID && call.Status != CallWaits }
+		m.Open = m.Open && !slices.ContainsFunc(p.Held, neverRuns)
 	}
 	p.Open = open
 	return nil

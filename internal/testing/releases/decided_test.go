@@ -2,7 +2,6 @@ package releases
 
 import (
 	"encoding/json"
-	"slices"
 	"strings"
 	"testing"
 
@@ -23,12 +22,8 @@ func TestStoredApprovals(t *testing.T) {
 		was := r.shown(t, "decided")
 		for _, n := range nodes { // alone, so that no other node can fill a gap
 			n.Start(today(t))
-			var want []string
-			if r.Version == "0.8.0" { // that release offered the call whose approval waits
-				want = []string{n.Node.Node + "/session/model/4/open is gone"}
-			}
-			if have := lost(n.Node.Node, was[n.Node.Node], value(t, marshal(t, showDecided(t, n)))); !slices.Equal(have, want) {
-				t.Errorf("the differences are %q, want %q", have, want)
+			for _, fault := range lost(n.Node.Node, was[n.Node.Node], value(t, marshal(t, showDecided(t, n)))) {
+				t.Error(fault)
 			}
 			n.Stop()
 		}
