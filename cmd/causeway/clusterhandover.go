@@ -48,10 +48,10 @@ func clusterHandOver(ctx context.Context, args []string, std streams) error {
 func printShared(out io.Writer, shared []trust.SharedSpace) {
 	for _, s := range shared {
 		if s.Kept {
-			fmt.Fprintf(out, "%s keeps %s: other nodes get its locks only while it is connected\n", s.Edge, s.Space)
+			fmt.Fprintf(out, "%s keeps %s: other nodes get its locks and calls only while it is connected\n", s.Edge, s.Space)
 			continue
 		}
-		fmt.Fprintf(out, "%[1]s is the only edge of %[2]s so far. With a second edge the core decides there, so %[1]s gets no locks in a cut.\n"+
-			"To avoid that, run causeway cluster handover %[2]s --to %[1]s\n", s.Edge, s.Space)
+		fmt.Fprintf(out, "%[1]s is the only edge of %[2]s so far. With a second edge the core decides there, so in a cut %[1]s gets no locks,\n"+
+			"and cannot run the calls that it wrote before the cut. To avoid that, run causeway cluster handover %[2]s --to %[1]s\n", s.Edge, s.Space)
 	}
 }

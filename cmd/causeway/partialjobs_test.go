@@ -74,6 +74,7 @@ var partialJobs = []partialJob{
 	{"cluster grant", "absent shop --data $coreData", `absent`},
 	{"cluster withdraw", "absent shop --data $coreData", `absent`},
 	{"cluster handover", "shop --to absent --data $coreData", `absent`},
+	{"cluster handover", "absent --data $coreData", `no edge may write a space absent`},
 	{"cluster retire", "absent --data $coreData", `absent`},
 	{"cluster revoke", "absent --data $coreData", `absent`},
 	{"cluster remove", "core-1 --data $coreData", `the only core node`},

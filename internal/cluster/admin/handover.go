@@ -21,11 +21,18 @@ func (s *Service) handOver(ctx context.Context, h trust.HandingOver) (told trust
 
 func (s *Service) checkHandOver(h trust.HandingOver) (err error) {
 	s.cfg.Ledger.Read(func(b *trust.Ledger) {
+		unstated := b.Stated(h.Space) == nil // then the name may be mistyped
 		switch {
 		case !session.ValidName(h.Space):
 			err = fmt.Errorf("space %.80q: %w", h.Space, trust.ErrInvalid)
 		case h.From != "" && !b.Certified(h.From):
 			err = fmt.Errorf("%.80q: %w", h.From, trust.ErrUnknownNode)
+		case h.To != "" && !b.Certified(h.To):
+			err = fmt.Errorf("%.80q: %w", h.To, trust.ErrUnknownNode)
+		case unstated && h.From != "" && b.Barred(h.From, h.Space):
+			err = fmt.Errorf("%s may not write a space %s, so it decides nothing there: %w", h.From, h.Space, trust.ErrInvalid)
+		case unstated && h.From == "" && h.To == "" && len(b.Writers(h.Space)) == 0:
+			err = fmt.Errorf("no edge may write a space %s by name: %w", h.Space, trust.ErrInvalid)
 		case h.To != "" && !b.WritesByName(h.To, h.Space):
 			err = fmt.Errorf("%.80q may not write %s by name; grant it that space first: %w", h.To, h.Space, trust.ErrInvalid)
 		case h.From != "" && h.From == h.To:

@@ -154,3 +154,24 @@ func TestOwnerOutlastsTheStreams(t *testing.T) {
 		})
 	}
 }
+
+func TestHandOverOfAMistypedSpaceIsRefused(t *testing.T) {
+	e2etest.Virtual(t, testHandOverOfAMistypedSpaceIsRefused)
+}
+
+func testHandOverOfAMistypedSpaceIsRefused(t *testing.T) {
+	c, ctx := e2etest.NewFounded(t, 0), e2etest.WithNetwork(t.Context())
+	e2etest.AwaitReady(t, c.CoreURL)
+	invited := administerCore(t, c, trust.AdminAsk{Invite: &trust.Invited{Node: "till", Role: peers.Edge, Uses: 1,
+		Until: time.Now().Add(time.Hour), Spaces: []trust.Grant{{Space: "store-42", Write: true}}}})
+	if _, err := link.Join(ctx, t.TempDir(), invited.Invitations[0], ""); err != nil {
+		t.Fatal(err)
+	}
+	_, err := link.Administer(ctx, c.CoreConfig.Data, trust.AdminAsk{HandOver: &trust.HandingOver{Space: "store-24", From: "till"}})
+	if err == nil || !strings.Contains(err.Error(), "decides nothing") {
+		t.Errorf("the hand-over of store-24 gives %v, want a refusal", err)
+	}
+	if !administerCore(t, c, trust.AdminAsk{HandOver: &trust.HandingOver{Space: "store-42", From: "till"}}).HandedOver {
+		t.Error("store-42 is not handed over")
+	}
+}
