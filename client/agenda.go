@@ -19,11 +19,11 @@ type agenda struct {
 	handoff bool              // and waiting.handoff
 }
 
-// agendaOf counts a question from before oldest as overdue.
-func agendaOf(d session.Document, messages []session.Message, oldest time.Time) (a agenda) {
+// agendaOf counts a question from before oldest as overdue. unsynced is from [Session.unsyncedAtReply].
+func agendaOf(d session.Document, messages []session.Message, unsynced []string, oldest time.Time) (a agenda) {
 	known, window := marks(d), messages[max(len(messages)-questionWindow, 0):]
 	takeover, taken := TakenOver(d)
-	for _, q := range openQuestions(messages) {
+	for _, q := range openQuestions(messages, unsynced) {
 		m, marked := known[q.ID]
 		if !m.followed() && !among(window, q.ID) {
 			continue
@@ -41,26 +41,24 @@ func agendaOf(d session.Document, messages []session.Message, oldest time.Time) 
 			a.overdue = append(a.overdue, q)
 		}
 	}
-	a.failed = a.failed || d.Labels["waiting.failed"] == "yes" && waitsAtEndpoint(messages)
+	a.failed = a.failed || d.Labels["waiting.failed"] == "yes" && waitsAtEndpoint(messages, missedByReply(messages, unsynced))
 	a.stale = slices.Sorted(maps.Keys(known))
 	if taken {
-		replied := lastHumanReply(messages)
-		wrote := func(m session.Message) bool { return m.Role == "user" && !m.Redacted && !m.At.Before(replied) }
-		a.handoff = replied.Before(takeover.From) || slices.ContainsFunc(messages, wrote)
+		wrote := func(m session.Message) bool { return m.Role == "user" && !m.Redacted }
+		a.handoff = lastHumanReply(messages).At.Before(takeover.From) || slices.ContainsFunc(unseenByStaff(messages, unsynced), wrote)
 	}
 	return a
 }
 
 // waitsAtEndpoint reports whether the OpenAI endpoint has stored a question that no model answered, and no agent or person
-// has replied since. The endpoint then removes the label itself.
-func waitsAtEndpoint(messages []session.Message) bool {
+// has replied to it. The endpoint then removes the label itself. missed is from [missedByReply].
+func waitsAtEndpoint(messages []session.Message, missed map[string]bool) bool {
+	replied := false
 	for _, m := range slices.Backward(messages) {
-		if strings.Contains(m.ID, "_cw01") {
+		if strings.Contains(m.ID, "_cw01") && (!replied || missed[m.ID]) {
 			return true
 		}
-		if m.Role == "assistant" && !strings.Contains(m.ID, "_cw") {
-			break
-		}
+		replied = replied || m.Role == "assistant" && !strings.Contains(m.ID, "_cw")
 	}
 	return false
 }

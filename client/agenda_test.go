@@ -25,6 +25,7 @@ func TestAgendas(t *testing.T) {
 			Labels   map[string]string
 			Context  json.RawMessage
 			Messages []session.Message
+			Unsynced []string
 		}
 	}
 	text, err := os.ReadFile("testdata/serving.json")
@@ -41,7 +42,7 @@ func TestAgendas(t *testing.T) {
 		return list
 	}
 	for _, c := range cases.Agendas {
-		a := agendaOf(session.Document{Context: c.Context, Labels: c.Labels}, c.Messages, cases.Oldest)
+		a := agendaOf(session.Document{Context: c.Context, Labels: c.Labels}, c.Messages, c.Unsynced, cases.Oldest)
 		if got := (work{ids(a.answer), ids(a.overdue), ids(a.held), a.stale, a.failed, a.handoff}); !reflect.DeepEqual(got, c.Want) {
 			t.Errorf("%s: got %+v, want %+v", c.Name, got, c.Want)
 		}

@@ -131,7 +131,11 @@ func (c *conversation) review(ctx context.Context) (d session.Document, a agenda
 	if err != nil {
 		return d, a, err
 	}
-	if a = agendaOf(d, messages, time.Now().Add(-c.agent.MaxAge)); len(a.stale) > 0 {
+	unsynced, err := c.session.unsyncedAtReply(ctx, messages)
+	if err != nil {
+		return d, a, err
+	}
+	if a = agendaOf(d, messages, unsynced, time.Now().Add(-c.agent.MaxAge)); len(a.stale) > 0 {
 		if err := c.writeMarks(ctx, a.stale, nil); err != nil {
 			return d, a, err
 		}
@@ -309,8 +313,12 @@ func (c *conversation) store(ctx context.Context, text string) error {
 	if err != nil {
 		return err
 	}
+	unsynced, err := c.session.unsyncedAtReply(ctx, messages)
+	if err != nil {
+		return err
+	}
 	shown := among(messages, c.question)
-	if text == "" || shown && !among(openQuestions(messages), c.question) {
+	if text == "" || shown && !among(openQuestions(messages, unsynced), c.question) {
 		c.endStream(ctx)
 		return nil
 	}

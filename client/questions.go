@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/causeway-sync/causeway/session"
 )
@@ -24,28 +23,72 @@ func answerID(question string) string {
 	return answerPrefix + hex.EncodeToString(sum[:16])
 }
 
-// openQuestions gives the questions without an answer, in the order of the messages.
-func openQuestions(messages []session.Message) []session.Message {
-	human, answered := lastHumanReply(messages), map[string]bool{}
-	for _, m := range slices.Backward(messages) {
-		// A reply whose id names no question answers all its ancestors.
-		if answered[m.ID] || isReply(m) && !strings.HasPrefix(m.ID, answerPrefix) {
-			answered[m.Parent] = true
-		}
-	}
-	return slices.DeleteFunc(slices.Clone(messages), func(m session.Message) bool {
-		return !isQuestion(m) || answered[m.ID] || m.At.Before(human) || among(messages, answerID(m.ID))
+// openQuestions gives the questions without an answer, in the order of the messages. unsynced is from [Session.unsyncedAtReply].
+func openQuestions(messages []session.Message, unsynced []string) []session.Message {
+	// A reply whose id names no question answers all its ancestors.
+	answered := ancestors(messages, func(m session.Message) bool {
+		return isReply(m) && !byHuman(m) && !strings.HasPrefix(m.ID, answerPrefix)
+	})
+	return slices.DeleteFunc(unseenByStaff(messages, unsynced), func(m session.Message) bool {
+		return !isQuestion(m) || answered[m.ID] || among(messages, answerID(m.ID))
 	})
 }
 
-// lastHumanReply is when a person last replied, or zero.
-func lastHumanReply(messages []session.Message) (at time.Time) {
+// unseenByStaff gives the messages that no person has replied to. The last reply covers all earlier messages but those that it missed.
+func unseenByStaff(messages []session.Message, unsynced []string) []session.Message {
+	last, missed := lastHumanReply(messages), missedByReply(messages, unsynced)
+	aboveLast := ancestors(messages, func(m session.Message) bool { return m.ID == last.ID })
+	aboveOthers := ancestors(messages, func(m session.Message) bool { return isHumanReply(m) && m.ID != last.ID })
+	return slices.DeleteFunc(slices.Clone(messages), func(m session.Message) bool {
+		return aboveOthers[m.ID] || !missed[m.ID] && (aboveLast[m.ID] || m.At.Before(last.At))
+	})
+}
+
+// missedByReply gives the ids of the earlier messages that the last reply of a person had not seen: those that its node lacked,
+// and those behind the message that the reply names as the last one on the person's page.
+func missedByReply(messages []session.Message, unsynced []string) map[string]bool {
+	last, missed, behind := lastHumanReply(messages), map[string]bool{}, false
+	var saw string
+	named := json.Unmarshal(field(last.Metadata, "saw"), &saw) == nil
 	for _, m := range messages {
-		if m.At.After(at) && byHuman(m) && isReply(m) {
-			at = m.At
+		behind = behind && m.ID != last.ID
+		missed[m.ID] = !m.At.After(last.At) && (behind || slices.Contains(unsynced, m.ID))
+		behind = behind || named && m.ID == saw
+	}
+	return missed
+}
+
+// ancestors gives the ids of the messages above those that match.
+func ancestors(messages []session.Message, matches func(session.Message) bool) map[string]bool {
+	above := map[string]bool{}
+	for _, m := range slices.Backward(messages) {
+		if above[m.ID] || matches(m) {
+			above[m.Parent] = true
 		}
 	}
-	return at
+	return above
+}
+
+// lastHumanReply is the latest reply of a person, or zero.
+func lastHumanReply(messages []session.Message) (last session.Message) {
+	for _, m := range messages {
+		if isHumanReply(m) && !m.At.Before(last.At) {
+			last = m
+		}
+	}
+	return last
+}
+
+func isHumanReply(m session.Message) bool { return byHuman(m) && isReply(m) }
+
+// hasBranches reports whether some message does not reply to the one before it. Only then can two messages be concurrent.
+func hasBranches(messages []session.Message) bool {
+	for i := 1; i < len(messages); i++ {
+		if messages[i].Parent != messages[i-1].ID {
+			return true
+		}
+	}
+	return false
 }
 
 func among(messages []session.Message, id string) bool {

@@ -48,7 +48,7 @@ func TestServingRules(t *testing.T) {
 		}
 	}
 	for _, c := range cases.Questions {
-		open := openQuestions(c.Messages)
+		open := openQuestions(c.Messages, nil)
 		if !slices.EqualFunc(open, c.Open, func(m session.Message, id string) bool { return m.ID == id }) {
 			t.Errorf("%s: open are %+v, want %v", c.Name, open, c.Open)
 		} else if len(open) > 0 && parentFor(open[0].ID, c.Messages) != c.Parent {

@@ -42,11 +42,16 @@ func (a *agent) visitOlder(ctx context.Context) error {
 func (a *agent) hasQuestions(ctx context.Context, id string) bool {
 	ctx, cancel := context.WithTimeout(ctx, stepPatience)
 	defer cancel()
-	messages, err := a.client.Session(a.space, id).History(ctx, questionWindow)
+	s := a.client.Session(a.space, id)
+	messages, err := s.History(ctx, questionWindow)
+	var unsynced []string
+	if err == nil {
+		unsynced, err = s.unsyncedAtReply(ctx, messages)
+	}
 	if err != nil {
 		return !gone(err) // the visit tries again, and reports the error
 	}
-	return len(openQuestions(messages)) > 0
+	return len(openQuestions(messages, unsynced)) > 0
 }
 
 // revisit starts the search for older questions, and visits each listed session when its time is due.

@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/json"
@@ -124,7 +125,7 @@ func (s *Session) AskAgain(ctx context.Context, questions ...string) (session.Do
 	return s.patchEntries(ctx, "causeway_unanswered", ids, map[string]any{"retry": rand.Text()})
 }
 
-// Reply appends a person's reply, which answers all earlier questions, and ends a wait for one.
+// Reply appends a person's reply, which answers all questions that the node has, and ends a wait for one.
 func (s *Session) Reply(ctx context.Context, text string) (session.Message, error) {
 	if text == "" {
 		return session.Message{}, errors.New("the reply is empty")
@@ -139,13 +140,39 @@ func (s *Session) Reply(ctx context.Context, text string) (session.Message, erro
 		d, err = s.patchEntries(ctx, "causeway_unanswered", answered, nil)
 	}
 	if err == nil {
+		d.Version = cmp.Or(m.Version, d.Version) // a question behind the reply goes on waiting
 		err = s.list(ctx, d, agenda{}, slog.Default())
 	}
 	s.logNotListed(err)
 	return m, writeErr
 }
 
+// unsyncedAtReply returns the ids of the messages that a node lacked when it stored the last reply of a person. Such a message can be
+// older than the reply, if it was written at a cut-off site.
+func (s *Session) unsyncedAtReply(ctx context.Context, messages []session.Message) (ids []string, _ error) {
+	since := lastHumanReply(messages).Version
+	for more := since != "" && hasBranches(messages); more; {
+		var page struct {
+			Changes  []session.Change `json:"changes"`
+			Next     string           `json:"next"`
+			CaughtUp bool             `json:"caught_up"`
+		}
+		query := url.Values{"since": {since}, "limit": {strconv.Itoa(pageSize)}, "missing": {"mark"}}
+		if err := s.get(ctx, "/changes?"+query.Encode(), &page); err != nil {
+			return nil, err
+		}
+		for _, c := range page.Changes {
+			if c.Type == "message" && c.Message != nil {
+				ids = append(ids, c.Message.ID)
+			}
+		}
+		since, more = page.Next, !page.CaughtUp && len(page.Changes) > 0
+	}
+	return ids, nil
+}
+
 // SetWaiting puts the session on the waiting list, or takes it off. The reason is "handoff", "approval" or "failed".
+// Call it for each question that waits: a reply at another site then leaves the session on the list.
 // If the node refuses the label, that is logged once.
 func (s *Session) SetWaiting(ctx context.Context, reason string, waits bool) (session.Document, error) {
 	if !slices.Contains(waitingReasons, reason) {
@@ -158,17 +185,17 @@ func (s *Session) SetWaiting(ctx context.Context, reason string, waits bool) (se
 	return s.setWaiting(ctx, d, reason, waits, slog.Default())
 }
 
-// setWaiting returns d unless it has changed the label.
+// setWaiting returns d unless it has written the label. The node keeps the label if the customer has written since d.
 func (s *Session) setWaiting(ctx context.Context, d session.Document, reason string, waits bool, log *slog.Logger) (session.Document, error) {
 	label := "waiting." + reason
-	if (d.Labels[label] == "yes") == waits { // another write would restart the waiting time
+	if !waits && d.Labels[label] != "yes" {
 		return d, nil
 	}
-	set, remove := map[string]string{label: "yes"}, []string(nil)
+	path, patch := "/labels", map[string]any{label: "yes"}
 	if !waits {
-		set, remove = nil, []string{label}
+		path, patch[label] = "/labels?seen="+url.QueryEscape(d.Version), nil
 	}
-	changed, err := s.Label(ctx, set, remove...)
+	changed, err := s.patchLabels(ctx, path, patch)
 	if isStored(err) {
 		return changed, err
 	}
@@ -189,11 +216,16 @@ func refusedWith(err error, statuses ...int) bool {
 
 // list gives the session the labels of the agenda.
 func (s *Session) list(ctx context.Context, d session.Document, a agenda, log *slog.Logger) error {
-	_, err := s.setWaiting(ctx, d, "failed", a.failed, log)
-	if err == nil {
-		_, err = s.setWaiting(ctx, d, "handoff", a.handoff, log)
+	wanted := map[string]bool{"failed": a.failed, "handoff": a.handoff}
+	for _, reason := range slices.Sorted(maps.Keys(wanted)) {
+		if (d.Labels["waiting."+reason] == "yes") == wanted[reason] {
+			continue
+		}
+		if _, err := s.setWaiting(ctx, d, reason, wanted[reason], log); err != nil {
+			return err
+		}
 	}
-	return err
+	return nil
 }
 
 func (s *Session) listHandoff(ctx context.Context, d session.Document, waits bool) session.Document {

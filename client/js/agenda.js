@@ -2,7 +2,7 @@
 // ../testdata/serving.json holds the clients of all languages to the same rules.
 
 import { takenOver } from "./causeway.js";
-import { lastHumanReply, openQuestions } from "./questions.js";
+import { lastHumanReply, missedByReply, openQuestions, unseenByStaff } from "./questions.js";
 
 export const WINDOW = 100; // messages at the end of a conversation in which questions are looked for
 /** Begins the retry of a question that waits for open approvals. The label can outlast those approvals: after a redaction, or if two sites have each closed one. */
@@ -24,10 +24,10 @@ export const pendingRetry = (mark) => (mark?.retry === mark?.tried ? "" : mark.r
 /** The questions that count even outside the window. */
 export const followed = (document) => [...marks(document)].filter(([, mark]) => mark.reason || pendingRetry(mark)).map(([id]) => id);
 
-/** Whether the OpenAI endpoint has stored a question that no model answered, and no agent or person has replied since. */
-function waitsAtEndpoint(messages) {
+/** Whether the OpenAI endpoint has stored a question that no model answered, and no agent or person has replied to it. */
+function waitsAtEndpoint(messages, missed) {
   const replied = messages.findLastIndex(({ id, role }) => role === "assistant" && !id.includes("_cw"));
-  return messages.slice(replied + 1).some(({ id }) => id.includes("_cw01"));
+  return messages.some(({ id }, i) => id.includes("_cw01") && (i > replied || missed.has(id)));
 }
 
 /** The question that led to a message: the last one of a user up to it, or else the message itself. */
@@ -46,8 +46,8 @@ export function endedUnseen(approvals) {
   return approvals.every(({ outcome }) => outcome) && last.some(isUnseen) ? last : [];
 }
 
-/** A question from before `oldest` is overdue. */
-export function agendaOf(document, messages, oldest, hasOpenApproval = false) {
+/** A question from before `oldest` is overdue. `unsynced` is from unsyncedAtReply. */
+export function agendaOf(document, messages, unsynced, oldest, hasOpenApproval = false) {
   const agenda = {
     answer: [], // questions for the handler
     overdue: [], // questions to mark, unless a handler has dealt with them
@@ -58,7 +58,7 @@ export function agendaOf(document, messages, oldest, hasOpenApproval = false) {
   };
   const known = marks(document), takeover = takenOver(document);
   const counted = new Set([...followed(document), ...messages.slice(-WINDOW).map(({ id }) => id)]);
-  for (const question of openQuestions(messages).filter(({ id }) => counted.has(id))) {
+  for (const question of openQuestions(messages, unsynced).filter(({ id }) => counted.has(id))) {
     const mark = known.get(question.id), recent = Date.parse(question.at) > oldest;
     known.delete(question.id);
     agenda.failed ||= Boolean(mark?.reason);
@@ -69,12 +69,12 @@ export function agendaOf(document, messages, oldest, hasOpenApproval = false) {
     } else if (recent && !mark?.tried && mark?.reason !== "failed") (takeover ? agenda.held : agenda.answer).push(question);
     else if (!mark) agenda.overdue.push(question);
   }
-  agenda.failed ||= document.labels?.["waiting.failed"] === "yes" && waitsAtEndpoint(messages);
+  agenda.failed ||= document.labels?.["waiting.failed"] === "yes" && waitsAtEndpoint(messages, missedByReply(messages, unsynced));
   agenda.stale = [...known.keys()].sort();
   if (takeover) {
-    const replied = lastHumanReply(messages);
-    const wrote = messages.some(({ role, redacted, at }) => role === "user" && !redacted && Date.parse(at) >= replied);
-    agenda.handoff = wrote || replied < Date.parse(takeover.from);
+    const reply = lastHumanReply(messages);
+    const wrote = unseenByStaff(messages, unsynced).some(({ role, redacted }) => role === "user" && !redacted);
+    agenda.handoff = wrote || !reply || Date.parse(reply.at) < Date.parse(takeover.from);
   }
   return agenda;
 }

@@ -601,7 +601,7 @@ export class Session {
   takeOver(by?: string, options?: { answer?: string }): Promise<SessionDocument>;
   /** Ends all takeovers that the node knows, so that agents answer again. */
   handBack(by?: string): Promise<SessionDocument>;
-  /** Appends a person's reply, which answers all earlier questions, and ends a wait for one. */
+  /** Appends a person's reply, which answers all questions that the node has, and ends a wait for one. */
   reply(text: string): Promise<Message>;
   /** Has an agent try the questions with these ids again, however old they are. Default: all unanswered ones. */
   askAgain(...questions: string[]): Promise<SessionDocument>;

@@ -1928,9 +1928,10 @@ var Session = class {
   async setWaiting(reason, waits, document = void 0) {
     if (!["handoff", "approval", "failed"].includes(reason)) throw new RangeError(`reason is ${reason}, want handoff, approval or failed`);
     const label = `waiting.${reason}`, before = document ?? await this.document({ missing: "mark" });
-    if (before.labels[label] === "yes" === waits) return before;
+    if (!waits && before.labels[label] !== "yes") return before;
+    const query = waits ? "" : `?seen=${encodeURIComponent(before.version)}`;
     try {
-      return await this.#client.call("PATCH", this.#path("labels"), { body: { [label]: waits ? "yes" : null }, key: random() });
+      return await this.#client.call("PATCH", this.#path("labels") + query, { body: { [label]: waits ? "yes" : null }, key: random() });
     } catch (error) {
       if (![403, 404, 405, 413].includes(error.status) || error.code?.startsWith("session_")) throw error;
       if (!warned.has(error.code)) console.warn(`causeway: the node refuses the label ${label}, so the waiting list is not kept: ${error.message}`);
@@ -1944,7 +1945,8 @@ var Session = class {
     try {
       const document = await this.document({ missing: "mark" }), answered = unanswered(document).map(({ question }) => [question, null]);
       if (answered.length) await this.patch({ causeway_unanswered: Object.fromEntries(answered) });
-      for (const reason of ["failed", "handoff"]) await this.setWaiting(reason, false, document);
+      const replied = { ...document, version: message.version ?? document.version };
+      for (const reason of ["failed", "handoff"]) await this.setWaiting(reason, false, replied);
     } catch (error) {
       this.#notListed(error);
     }

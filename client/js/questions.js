@@ -9,18 +9,51 @@ const MOST_ID = 128;
 /** The id that every agent gives to the answer to a question. */
 export const answerId = (question) => PREFIX + ((PREFIX + question).length <= MOST_ID ? question : digest(question));
 
-/** The questions without an answer, in the order of the messages. */
-export function openQuestions(messages) {
-  const ids = new Set(messages.map(({ id }) => id)), replies = messages.filter(isReply);
-  const human = lastHumanReply(replies);
+/** The questions without an answer, in the order of the messages. `unsynced` is from unsyncedAtReply. */
+export function openQuestions(messages, unsynced = []) {
+  const ids = new Set(messages.map(({ id }) => id));
   // A reply whose id names no question answers all its ancestors.
-  const answered = new Set(replies.map(({ id }) => id).filter((id) => !id.startsWith(PREFIX)));
-  for (const { id, parent } of messages.toReversed()) if (answered.has(id)) answered.add(parent);
-  return messages.filter(isQuestion).filter(({ id, at }) => !ids.has(answerId(id)) && !answered.has(id) && Date.parse(at) >= human);
+  const answered = ancestors(messages, (one) => isReply(one) && !isHumanReply(one) && !one.id.startsWith(PREFIX));
+  return unseenByStaff(messages, unsynced).filter(isQuestion).filter(({ id }) => !ids.has(answerId(id)) && !answered.has(id));
 }
 
-/** When a person last replied, or -Infinity. */
-export const lastHumanReply = (messages) => Math.max(...messages.filter((one) => one.metadata?.human === true && isReply(one)).map(({ at }) => Date.parse(at)));
+/** The messages that no person has replied to. The last reply covers the earlier ones that it has not missed. */
+export function unseenByStaff(messages, unsynced) {
+  const last = lastHumanReply(messages), missed = missedByReply(messages, unsynced);
+  if (!last) return messages;
+  const aboveLast = ancestors(messages, (one) => one === last);
+  const aboveOthers = ancestors(messages, (one) => one !== last && isHumanReply(one));
+  const covered = ({ id, at }) => !missed.has(id) && (aboveLast.has(id) || Date.parse(at) < Date.parse(last.at));
+  return messages.filter((one) => !aboveOthers.has(one.id) && !covered(one));
+}
+
+/**
+ * The ids of the earlier messages that the last reply of a person had not seen. Its node lacked them, or they are behind the
+ * message that the reply names as the last one on the person's page.
+ */
+export function missedByReply(messages, unsynced) {
+  const last = lastHumanReply(messages);
+  if (!last) return new Set();
+  const saw = messages.findIndex(({ id }) => id === last.metadata.saw);
+  const behind = saw < 0 ? [] : messages.slice(saw + 1, messages.indexOf(last));
+  const missed = [...behind, ...messages.filter(({ id }) => unsynced.includes(id))];
+  return new Set(missed.filter(({ at }) => Date.parse(at) <= Date.parse(last.at)).map(({ id }) => id));
+}
+
+/** The latest reply of a person, or undefined. */
+export const lastHumanReply = (messages) => messages.filter(isHumanReply).toSorted((a, b) => Date.parse(a.at) - Date.parse(b.at)).at(-1);
+
+/** Whether some message does not reply to the one before it. Only then can two messages be concurrent. */
+export const hasBranches = (messages) => messages.slice(1).some(({ parent }, i) => parent !== messages[i].id);
+
+/** The ids of the messages above those that match. */
+function ancestors(messages, matches) {
+  const above = new Set();
+  for (const one of messages.toReversed()) if (above.has(one.id) || matches(one)) above.add(one.parent);
+  return above;
+}
+
+const isHumanReply = (message) => message.metadata?.human === true && isReply(message);
 
 /** The last message that descends from the question. Behind that message, an answer replaces no tool call. */
 export function parentFor(question, messages) {

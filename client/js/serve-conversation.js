@@ -6,7 +6,7 @@ import { WINDOW, agendaOf, endedUnseen, followed, marks, pendingRetry, questionB
 import { approvalsOf, claimableIn } from "./approvals.js";
 import { incomplete, takenOver } from "./causeway.js";
 import { readHistory } from "./history.js";
-import { answerId, openQuestions, parentFor } from "./questions.js";
+import { answerId, hasBranches, lastHumanReply, openQuestions, parentFor } from "./questions.js";
 import { runHandler } from "./serve-turn.js";
 
 const TOOL = "causeway.answer";
@@ -17,6 +17,20 @@ export const RETRY_PAUSE = 1_000; // ms
 const CLAIM_PAUSE = 2_000; // ms between the claims of an approved call, while the core is away
 
 export const gone = (error) => [...GONE, "session_ended", "message_not_found"].includes(codeOf(error));
+
+/**
+ * The ids of the messages that a node lacked when it stored the last reply of a person. Such a message can be older than the reply,
+ * if it was written at a cut-off site. `path` is that of the session.
+ */
+export async function unsyncedAtReply(agent, path, messages) {
+  const ids = [];
+  for (let since = hasBranches(messages) && lastHumanReply(messages)?.version; since;) {
+    const page = await agent.call("GET", `${path}/changes?${new URLSearchParams({ since, missing: "mark" })}`);
+    ids.push(...page.changes.filter(({ type, message }) => type === "message" && message).map(({ message }) => message.id));
+    since = page.changes.length > 0 && !page.caught_up && page.next;
+  }
+  return ids;
+}
 
 /** Who has the claim, and its id. The id is missing while only the core knows of the claim. */
 const holder = ({ claim }) => `${claim?.id} ${claim?.by}`;
@@ -110,9 +124,11 @@ export class Conversation {
   async #review(document, approvals) {
     const { maxAge } = this.#settings, tail = await this.#history(WINDOW);
     const beyond = tail.length === WINDOW && followed(document).some((id) => tail.every((message) => message.id !== id));
-    const agenda = agendaOf(document, beyond ? await this.#history() : tail, Date.now() - maxAge, approvals.length > 0);
+    const messages = beyond ? await this.#history() : tail, unsynced = await unsyncedAtReply(this.#agent, this.#path, messages);
+    const agenda = agendaOf(document, messages, unsynced, Date.now() - maxAge, approvals.length > 0);
     if (agenda.stale.length) await this.#writeMarks(Object.fromEntries(agenda.stale.map((id) => [id, null])));
-    for (const reason of ["failed", "handoff"]) await this.#agent.retry(() => this.#session.setWaiting(reason, agenda[reason], document));
+    const changed = ["failed", "handoff"].filter((reason) => agenda[reason] !== (document.labels[`waiting.${reason}`] === "yes"));
+    for (const reason of changed) await this.#agent.retry(() => this.#session.setWaiting(reason, agenda[reason], document));
     if (agenda.failed || agenda.handoff) this.#agent.listed.set(this.#session.id, Math.min(...agenda.held.map(({ at }) => Date.parse(at))) + maxAge);
     // A decision or a redaction wakes only a session that is active or listed.
     else if (hasApprovalLabel(document)) this.#agent.listed.set(this.#session.id, Infinity);
@@ -292,7 +308,8 @@ export class Conversation {
   async #store(content) {
     const { question } = this.#progress, id = answerId(question), messages = await this.#history(WINDOW);
     const among = (some) => some.some((message) => message.id === question);
-    if (!content || among(messages) && !among(openQuestions(messages))) return this.#tell({ ended: true });
+    const unsynced = await unsyncedAtReply(this.#agent, this.#path, messages);
+    if (!content || among(messages) && !among(openQuestions(messages, unsynced))) return this.#tell({ ended: true });
     const parent = among(messages) ? parentFor(question, messages) : undefined;
     try {
       await this.#post("/messages", { id, role: "assistant", content, parent }, `message:${id}`, true);

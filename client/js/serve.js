@@ -5,7 +5,7 @@ import { WINDOW } from "./agenda.js";
 import { Unavailable } from "./causeway.js";
 import { readHistory } from "./history.js";
 import { effect, openQuestions } from "./questions.js";
-import { CHECK_SPACE, Conversation, RESUMES, RETRY_PAUSE, gone } from "./serve-conversation.js";
+import { CHECK_SPACE, Conversation, RESUMES, RETRY_PAUSE, gone, unsyncedAtReply } from "./serve-conversation.js";
 
 const MOST_CONVERSATIONS = 1024; // in memory; further changes wait at the node
 const LOOK_BACK = 7 * 24 * 3_600_000; // ms beyond maxAge, for questions that were asked while no agent ran
@@ -96,7 +96,8 @@ class Agent {
 
   async #hasQuestions(id) {
     try {
-      return openQuestions(await readHistory(this.client, { space: this.settings.space, id }, { last: WINDOW, signal: this.signal })).length > 0;
+      const messages = await readHistory(this.client, { space: this.settings.space, id }, { last: WINDOW, signal: this.signal });
+      return openQuestions(messages, await unsyncedAtReply(this, `${this.path}/sessions/${encodeURIComponent(id)}`, messages)).length > 0;
     } catch (error) {
       return !gone(error); // the visit tries again, and reports the error
     }

@@ -21,6 +21,12 @@ func (op *Op) Made() clocksync.Stamp {
 	return op.Clock
 }
 
+// DateBack gives an op the stamp of an earlier write that it repeats. The op counts as imported, because only such an op may be
+// older than its causes.
+func DateBack(op *Op, stamp clocksync.Stamp) {
+	op.Stamp, op.Clock, op.Imported = stamp, clocksync.Stamp{}, true
+}
+
 // IsRanked reports whether a body writes values that are shown by rank.
 func IsRanked(body Body) bool {
 	switch body.(type) {

@@ -19,12 +19,19 @@ import (
 type PatchLabels struct {
 	Set    map[string]string
 	Remove []string // keys
+	Seen   Seen     // a waiting label is not removed if the session has a question beyond this
 
 	carried bool // by [CarryLate]: the write was acknowledged, so the number of labels must not refuse it
 	adds    bool // see [AddingLabels]
 }
 
 func (PatchLabels) isAction() {}
+
+// Seen is what a client had read of a session when it made a write. The zero value stands for all that the node has.
+type Seen struct {
+	Version  string
+	Messages []string // ids of messages that the client knows beyond Version, because it has just written them
+}
 
 // Relabel sets and removes labels. No key occurs twice.
 type Relabel struct {

@@ -154,9 +154,10 @@ export class Session {
   async setWaiting(reason, waits, document = undefined) {
     if (!["handoff", "approval", "failed"].includes(reason)) throw new RangeError(`reason is ${reason}, want handoff, approval or failed`);
     const label = `waiting.${reason}`, before = document ?? await this.document({ missing: "mark" });
-    if ((before.labels[label] === "yes") === waits) return before; // another write would restart the waiting time
+    if (!waits && before.labels[label] !== "yes") return before;
+    const query = waits ? "" : `?seen=${encodeURIComponent(before.version)}`; // the node keeps the label if the customer has written since
     try {
-      return await this.#client.call("PATCH", this.#path("labels"), { body: { [label]: waits ? "yes" : null }, key: random() });
+      return await this.#client.call("PATCH", this.#path("labels") + query, { body: { [label]: waits ? "yes" : null }, key: random() });
     } catch (error) {
       if (![403, 404, 405, 413].includes(error.status) || error.code?.startsWith("session_")) throw error;
       if (!warned.has(error.code)) console.warn(`causeway: the node refuses the label ${label}, so the waiting list is not kept: ${error.message}`);
@@ -171,7 +172,8 @@ export class Session {
     try {
       const document = await this.document({ missing: "mark" }), answered = unanswered(document).map(({ question }) => [question, null]);
       if (answered.length) await this.patch({ causeway_unanswered: Object.fromEntries(answered) });
-      for (const reason of ["failed", "handoff"]) await this.setWaiting(reason, false, document);
+      const replied = { ...document, version: message.version ?? document.version }; // a question behind the reply goes on waiting
+      for (const reason of ["failed", "handoff"]) await this.setWaiting(reason, false, replied);
     } catch (error) {
       this.#notListed(error);
     }

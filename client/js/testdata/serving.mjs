@@ -18,7 +18,7 @@ for (const { name, context, by, missed } of cases.takeovers) {
   assert.deepEqual(ids(cases.messages.filter((message) => missedTakeover(message, { context }))), missed, name);
 }
 for (const one of cases.agendas) {
-  const got = agendaOf(one, one.messages, Date.parse(cases.oldest));
+  const got = agendaOf(one, one.messages, one.unsynced ?? [], Date.parse(cases.oldest));
   for (const name of ["answer", "overdue", "held"]) got[name] = ids(got[name]);
   assert.deepEqual(got, { answer: [], overdue: [], held: [], stale: [], failed: false, handoff: false, ...one.want }, one.name);
 }

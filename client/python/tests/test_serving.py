@@ -32,7 +32,7 @@ def test_rules() -> None:
 
 def test_agendas() -> None:
     for case in CASES["agendas"]:
-        got = vars(agenda_of(case, case["messages"], moment(CASES["oldest"])))
+        got = vars(agenda_of(case, case["messages"], case.get("unsynced", ()), moment(CASES["oldest"])))
         got |= {name: [question["id"] for question in got[name]] for name in ("answer", "overdue", "held")}
         assert {name: value for name, value in got.items() if value} == case["want"], case["name"]
 

@@ -41,7 +41,7 @@ func (a *api) sessionRoutes() []route.Route {
 			Body:    map[string]string{}, Answer: documentAnswer{}, Status: 200, Scope: access.ToWrite, Write: true, AdmitsItself: true, Serve: a.addLabels},
 		{Method: http.MethodPatch, Path: route.SessionPath + "/labels", Name: "patch-labels",
 			Summary: "Change labels by a merge patch: a string sets a label, null removes it",
-			Body:    map[string]any{}, Answer: documentAnswer{}, Status: 200, Scope: access.ToWrite, Write: true, Query: briefQuery, Serve: a.changing(plain(parse.Labels))},
+			Body:    map[string]any{}, Answer: documentAnswer{}, Status: 200, Scope: access.ToWrite, Write: true, Query: []string{"brief", "seen"}, Serve: a.patchLabels},
 		{Method: http.MethodGet, Path: route.SessionPath + "/copy", Name: "copy-session",
 			Summary: "Read a session part by part as it goes into a file; see docs/reference/export-format.md",
 			Query:   []string{"limit", "after", "label", "origins", "missing"}, Answer: session.Copy{}, Status: 200, Scope: access.ToRead, Serve: withTarget(a.copySession)},

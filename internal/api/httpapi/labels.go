@@ -7,6 +7,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/api/httpapi/access"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/exchange"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/parse"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/problem"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
 )
@@ -30,6 +31,31 @@ type (
 		OtherSpaces []string `json:"other_spaces,omitempty" doc:"that still have the label at this node, and that the token may see"`
 	}
 )
+
+// patchLabels sets and removes labels.
+func (a *api) patchLabels(w http.ResponseWriter, r *http.Request) error {
+	return a.changing(func(body []byte, _ *session.Command) (session.Action, error) {
+		do, err := parse.Labels(body)
+		if err != nil {
+			return nil, err
+		}
+		return withSeen(do, r.URL.Query().Get("seen"), "seen")
+	})(w, r)
+}
+
+// withSeen gives a change of labels the version that its client had read. version may be empty, and field says where it was given.
+func withSeen(do session.Action, version, field string) (session.Action, error) {
+	if version == "" {
+		return do, nil
+	}
+	patch, ok := do.(session.PatchLabels)
+	if !ok {
+		return nil, problem.New("invalid_body", "seen goes with labels").At(field)
+	}
+	patch.Seen.Version = version
+	_, err := parse.Version(version, field)
+	return patch, err
+}
 
 // addLabels gives a session the labels that it has never had. Clients call it at each opening, and mostly nothing is new.
 // The call is then a read: it takes no right to change labels and no quota, and the session stays as it is.

@@ -26,6 +26,7 @@ type (
 		Message string `json:"message,omitempty" doc:"of edit and redact: the id"`
 		Body    any    `json:"body,omitempty" doc:"as the call for this alone has it"`
 		IfMatch string `json:"if_match,omitempty" doc:"version of the session; if it has moved on, nothing is written"`
+		Seen    string `json:"seen,omitempty" doc:"of labels: the version that the client had read"`
 	}
 	togetherSchema struct {
 		Writes []writeSchema `json:"writes" minItems:"1" maxItems:"64"`
@@ -159,7 +160,7 @@ func (a *api) writeAll(w http.ResponseWriter, r *http.Request, cmds []session.Co
 
 // readWrite reads what is to be written, and where.
 func (a *api) readWrite(ctx context.Context, rd parse.Reader, b []byte, at string, cmd *session.Command) error {
-	var name, kind, message string
+	var name, kind, message, seen string
 	body := []byte("{}")
 	err := rd.Members(b, at, func(member string, v []byte) (err error) {
 		switch member {
@@ -173,6 +174,8 @@ func (a *api) readWrite(ctx context.Context, rd parse.Reader, b []byte, at strin
 			if message, err = rd.String(v, at+".message"); err == nil {
 				err = parse.CheckName(message, at+".message")
 			}
+		case "seen":
+			seen, err = rd.String(v, at+".seen")
 		case "body":
 			body = v
 		case "if_match":
@@ -208,6 +211,9 @@ func (a *api) readWrite(ctx context.Context, rd parse.Reader, b []byte, at strin
 	}
 	if _, erases := cmd.Do.(session.EraseSession); erases {
 		cmd.Do = session.EraseSession{Earlier: !session.IsExact(name)}
+	}
+	if err == nil {
+		cmd.Do, err = withSeen(cmd.Do, seen, at+".seen")
 	}
 	if err != nil {
 		return err

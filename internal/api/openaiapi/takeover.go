@@ -10,7 +10,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/said"
-	"github.com/causeway-sync/causeway/internal/session/waiting"
 )
 
 // mayAnswer refuses a turn in a session that has ended, or that a person has taken over. That person gets the question.
@@ -36,10 +35,8 @@ func (e *Endpoint) mayAnswer(ctx context.Context, t *turn) error {
 	if err := e.commit(ctx, t, nil, nil, ""); err != nil && !errors.Is(err, session.ErrMessageExists) { // a retry has the same ids
 		return err
 	}
-	if !waiting.Handoff.In(doc.Labels) { // another write would make the session the youngest on the list
-		if err := e.node.HandOff(ctx, t.cmd); err != nil { // the question is stored, so the client must not send it again
-			e.o.Log.Warn("question during a takeover not listed as waiting", slog.String("space", t.cmd.Space), slog.Any("error", err))
-		}
+	if err := e.node.HandOff(ctx, t.cmd); err != nil { // the question is stored, so the client must not send it again
+		e.o.Log.Warn("question during a takeover not listed as waiting", slog.String("space", t.cmd.Space), slog.Any("error", err))
 	}
 	return takenOverError()
 }

@@ -132,10 +132,12 @@ func (e *Endpoint) waitingListCommands(ctx context.Context, t *turn, rec *record
 	case b.failed && !b.listed && !b.hasRoom:
 		e.o.Log.Warn("unanswered question not listed as waiting: the session has too many labels", slog.String("space", t.cmd.Space))
 		return nil
-	case b.failed && !b.listed: // another write would make the session the youngest on the list
+	case b.failed && (!b.listed || len(t.input) > 0 || t.background): // each new question writes the label; a retry has done so
 		patch.Do = waiting.Failed.Patch()
 	case b.listed && rec != nil && len(b.questions) > 0 && len(b.remaining(rec)) == 0:
-		patch.Do = waiting.Failed.Removal()
+		removal := waiting.Failed.Removal()
+		removal.Seen = session.Seen{Version: b.version, Messages: t.rec.Input}
+		patch.Do = removal
 	default:
 		return nil
 	}

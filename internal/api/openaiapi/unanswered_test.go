@@ -290,8 +290,9 @@ func TestOnlyTheSameQuestionOfTheSamePersonIsARetry(t *testing.T) {
 			f.holds(id, i+1)
 		}
 	}
-	if changes := f.get("sessions/" + id + "/changes").is(200).Body.String(); strings.Count(changes, `"waiting.failed":"yes"`) != 1 {
-		t.Errorf("want one write of the label in %.2000s", changes)
+	changes := f.get("sessions/" + id + "/changes").is(200).Body.String()
+	if strings.Count(changes, `"waiting.failed":"yes"`) != strings.Count(changes, `"role":"user"`) {
+		t.Errorf("want a write of the label for each question, and none for a retry, in %.2000s", changes)
 	}
 }
 

@@ -12,8 +12,8 @@ func TestQuestionDuringATakeoverWaits(t *testing.T) {
 	for _, question := range []string{"one", "two"} {
 		f.ask(question, object{"conversation": id}, "Authorization", "Bearer write:shop/conv_* ask:chat|user").is(409, "taken_over")
 	}
-	if changes := f.get("sessions/" + id + "/changes").is(200).Body.String(); strings.Count(changes, `"waiting.handoff":"yes"`) != 1 {
-		t.Errorf("want one write of the label in %s", changes)
+	if changes := f.get("sessions/" + id + "/changes").is(200).Body.String(); strings.Count(changes, `"waiting.handoff":"yes"`) != 2 {
+		t.Errorf("want a write of the label for each question in %s", changes)
 	}
 }
 

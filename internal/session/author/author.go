@@ -137,6 +137,7 @@ func authorOnce(tx session.Tx, env build.Env, cmd session.Command, m *session.He
 	if err != nil {
 		return session.Written{}, err
 	}
+	w.keepWaitingTime(ops)
 	if err := env.Contexts.Admit(tx, cmd.Space, cmd.Session, m, ops); err != nil {
 		return session.Written{}, err
 	}
@@ -211,7 +212,11 @@ func (w *author) bodies() ([]session.Body, error) {
 		if session.IsAdding(do) {
 			return w.addLabels(do.Set)
 		}
-		return w.patchLabels(do)
+		allowed, err := w.keepLabelsOfUnseenQuestions(do)
+		if err != nil {
+			return nil, err
+		}
+		return w.patchLabels(allowed)
 	case session.Import, session.ClearSession, session.CarryLate, session.EraseLabel, session.EraseDue: // Run and authorOnce handle these
 	}
 	panic("session: action of no known type")

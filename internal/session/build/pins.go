@@ -30,6 +30,6 @@ func (w *Builder) keepContentRank(op *session.Op) error {
 		content.Stamp = put.Stamp
 		content.Stamp.Trust = clocksync.Unsynced // every edit wins against a put, whatever its clock
 	}
-	op.Stamp, op.Clock, op.Imported = content.Stamp, clocksync.Stamp{}, true
+	session.DateBack(op, content.Stamp)
 	return nil
 }

@@ -36,6 +36,7 @@ var subjects = []string{
 	"patch insert remove deadline free",
 	"type type",
 	"type retry",
+	"ask-staff ask-staff staff-reply",
 	"move move say",
 	"label label open",
 	"deadline say",

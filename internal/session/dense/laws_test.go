@@ -30,6 +30,7 @@ var furtherLaws = []law{
 	{name: "every model view is strict", afterStep: (*world).checkStrict, atEnd: (*world).checkModelAPIs},
 	{name: "the kept conflicts equal a scan", afterStep: (*world).checkConflicts, atEnd: (*world).checkConflictsAtEnd},
 	{name: "a rebuild takes the ops in any order", atEnd: (*world).checkRebuildWithoutLog},
+	{name: "a question waits until staff have seen it", atEnd: (*world).checkWaiting},
 	{name: "a copy comes in equal", atEnd: (*world).checkCopy},
 	{name: "an upgrade gives the same session", atEnd: (*world).checkUpgrades},
 }

@@ -38,6 +38,9 @@ var requests = map[string]func(in input) []session.Command{
 	"say-any":    input.sayAny,
 	"edit":       input.edit,
 
+	"ask-staff":   input.askStaff,
+	"staff-reply": input.staffReply,
+
 	"redact":  func(in input) []session.Command { return do(session.RedactMessage{ID: in.target().ID}) },
 	"clear":   func(input) []session.Command { return do(session.ClearSession{}) },
 	"compact": input.compact,

@@ -4,8 +4,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"time"
 
+	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/conflict"
 	"github.com/causeway-sync/causeway/internal/session"
 )
@@ -45,9 +45,9 @@ func (r Reason) Writes(m *session.Head) []session.LabelValue {
 	return slices.DeleteFunc(slices.Clone(m.Relabels), func(v session.LabelValue) bool { return v.Key != r.key() || v.Value != yes })
 }
 
-// since returns when a session got the label, which it must have. Of concurrent writes the earliest counts.
-func (r Reason) since(m *session.Head) time.Time {
-	return slices.MinFunc(r.ranks(m), conflict.Rank.Compare).Stamp.Time()
+// Began returns when a session got the label, which it must have. Of concurrent writes the earliest counts.
+func (r Reason) Began(m *session.Head) clocksync.Stamp {
+	return slices.MinFunc(r.ranks(m), conflict.Rank.Compare).Stamp
 }
 
 // ranks returns the ops by which a session has the label, also those that opened it.
@@ -68,6 +68,9 @@ func IsKey(key string) bool {
 	reason, ok := strings.CutPrefix(key, keyPrefix)
 	return ok && slices.Contains(Reasons[:], Reason(reason))
 }
+
+// IsKeyOfQuestions reports whether a key is that of a label by which a customer's questions wait.
+func IsKeyOfQuestions(key string) bool { return key == Handoff.key() || key == Failed.key() }
 
 // IsHash reports whether a hash is that of a waiting label.
 func IsHash(hash session.Digest) bool {

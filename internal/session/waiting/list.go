@@ -186,7 +186,7 @@ func (p *Page) add(src *session.Source, now time.Time) (err error) {
 	for _, reason := range Reasons {
 		var since time.Time
 		if reason.In(labels) {
-			since = reason.since(m)
+			since = reason.Began(m).Time()
 		}
 		switch {
 		case reason == Approval && (open.settled || !open.asked.IsZero()): // each request writes the label again

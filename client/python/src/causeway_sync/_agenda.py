@@ -1,10 +1,10 @@
 """Decides what an agent has to do in a conversation. It does no IO; client/testdata/serving.json has the cases."""
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass, field
 
 from ._approvals import Approval
-from ._questions import last_human_reply, open_questions
+from ._questions import last_human_reply, missed_by_reply, open_questions, unseen_by_staff
 from ._takeover import moment, taken_over
 from ._types import Document, Message
 from ._waiting import marks, pending_retry
@@ -30,13 +30,13 @@ def followed(document: Document) -> set[str]:
     return {id for id, mark in marks(document).items() if "reason" in mark or pending_retry(mark)}
 
 
-def waits_at_endpoint(messages: Sequence[Message]) -> bool:
+def waits_at_endpoint(messages: Sequence[Message], missed: Collection[str]) -> bool:
     """Whether the OpenAI endpoint has stored a question that no model answered, and no agent or person has replied."""
+    replied = False
     for message in reversed(messages):
-        if "_cw01" in message["id"]:
+        if "_cw01" in message["id"] and (not replied or message["id"] in missed):
             return True
-        if message["role"] == "assistant" and "_cw" not in message["id"]:
-            break
+        replied |= message["role"] == "assistant" and "_cw" not in message["id"]
     return False
 
 
@@ -62,12 +62,16 @@ def ended_unseen(approvals: Sequence[Approval]) -> list[Approval]:
 
 
 def agenda_of(
-    document: Document, messages: Sequence[Message], oldest: float, has_open_approval: bool = False
+    document: Document,
+    messages: Sequence[Message],
+    unsynced: Collection[str],
+    oldest: float,
+    has_open_approval: bool = False,
 ) -> Agenda:
-    """A question from before ``oldest`` is overdue."""
+    """A question from before ``oldest`` is overdue. ``unsynced`` is from `unsynced_at_reply`."""
     agenda, known, takeover = Agenda(), marks(document), taken_over(document)
     counted = followed(document) | {message["id"] for message in messages[-WINDOW:]}
-    for question in (q for q in open_questions(messages) if q["id"] in counted):
+    for question in (q for q in open_questions(messages, unsynced) if q["id"] in counted):
         mark, recent = known.pop(question["id"], {}), moment(question["at"]) > oldest
         agenda.failed |= "reason" in mark
         if pending_retry(mark):
@@ -79,10 +83,11 @@ def agenda_of(
             (agenda.held if takeover else agenda.answer).append(question)
         elif not mark:
             agenda.overdue.append(question)
-    agenda.failed |= waits_at_endpoint(messages) and document["labels"].get("waiting.failed") == "yes"
+    if document["labels"].get("waiting.failed") == "yes":
+        agenda.failed |= waits_at_endpoint(messages, missed_by_reply(messages, unsynced))
     agenda.stale = sorted(known)
     if takeover:
-        replied = last_human_reply(messages)
-        wrote = any(m["role"] == "user" and not m.get("redacted") and moment(m["at"]) >= replied for m in messages)
-        agenda.handoff = wrote or replied < moment(takeover["from"])
+        reply = last_human_reply(messages)
+        wrote = any(m["role"] == "user" and not m.get("redacted") for m in unseen_by_staff(messages, unsynced))
+        agenda.handoff = wrote or not reply or moment(reply["at"]) < moment(takeover["from"])
     return agenda

@@ -269,7 +269,7 @@ class Session:
         return self._run(_takeover.hand_back(self._calls, by))
 
     def reply(self, text: str) -> Message:
-        """Appends a person's reply, which answers all earlier questions, and ends a wait for one."""
+        """Appends a person's reply, which answers all questions that the node has, and ends a wait for one."""
         return self._run(_waiting.reply(self._calls, text))
 
     def ask_again(self, *questions: str) -> Document:

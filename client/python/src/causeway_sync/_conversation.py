@@ -19,6 +19,7 @@ from ._session import keyed
 from ._takeover import moment, stops, taken_over
 from ._turn import AsyncTurn, Settings
 from ._types import Document, Message, Tool
+from ._unsynced import unsynced_at_reply
 from ._waiting import marks, pending_retry, set_waiting
 
 TOOL = "causeway.answer"
@@ -104,11 +105,15 @@ class Conversation:
         messages = await self.session.history(WINDOW)
         if len(messages) == WINDOW and followed(document) - {message["id"] for message in messages}:
             messages = await self.session.history()
-        agenda = agenda_of(document, messages, time.time() - self.settings.max_age, has_open_approval=bool(approvals))
+        unsynced = await self.session._run(unsynced_at_reply(self.session._calls, messages))
+        oldest = time.time() - self.settings.max_age
+        agenda = agenda_of(document, messages, unsynced, oldest, has_open_approval=bool(approvals))
         if agenda.stale:
             await self.write_marks(dict.fromkeys(agenda.stale))
-        await self.session._run(set_waiting(self.session._calls, "failed", agenda.failed, document))
-        await self.session._run(set_waiting(self.session._calls, "handoff", agenda.handoff, document))
+        if agenda.failed != (document["labels"].get("waiting.failed") == "yes"):
+            await self.session._run(set_waiting(self.session._calls, "failed", agenda.failed, document))
+        if agenda.handoff != (document["labels"].get("waiting.handoff") == "yes"):
+            await self.session._run(set_waiting(self.session._calls, "handoff", agenda.handoff, document))
         if agenda.failed or agenda.handoff:
             asked = min((moment(q["at"]) for q in agenda.held), default=math.inf)
             self.agent.listed[self.session.id] = asked + self.settings.max_age
@@ -295,7 +300,8 @@ class Conversation:
     async def store(self, text: str) -> None:
         question, messages = self.progress.question, await self.session.history(WINDOW)
         shown = any(message["id"] == question for message in messages)
-        if not text or (shown and all(q["id"] != question for q in open_questions(messages))):
+        unsynced = await self.session._run(unsynced_at_reply(self.session._calls, messages))
+        if not text or (shown and all(q["id"] != question for q in open_questions(messages, unsynced))):
             await self.tell(ended=True)
             return
         place = {"parent": parent_for(question, messages)} if shown else {}

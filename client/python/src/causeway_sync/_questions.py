@@ -2,7 +2,8 @@
 
 import hashlib
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
+from itertools import pairwise
 from typing import Any, Literal
 
 from ._takeover import by_human, moment
@@ -19,26 +20,64 @@ def answer_id(question: str) -> str:
     return PREFIX + (question if fits else hashlib.sha256(question.encode()).hexdigest()[:32])
 
 
-def open_questions(messages: Sequence[Message]) -> list[Message]:
-    """The questions without an answer, in the order of the messages."""
+def open_questions(messages: Sequence[Message], unsynced: Collection[str] = ()) -> list[Message]:
+    """The questions without an answer, in the order of the messages. ``unsynced`` is from `unsynced_at_reply`."""
     ids = {message["id"] for message in messages}
-    replies = [message for message in messages if _is_reply(message)]
-    human = last_human_reply(replies)
     # A reply whose id names no question answers all its ancestors.
-    answered = {reply["id"] for reply in replies if not reply["id"].startswith(PREFIX)}
-    for message in reversed(messages):
-        if message["id"] in answered:
-            answered.add(message.get("parent", ""))
+    answered = _ancestors(messages, lambda m: _is_reply(m) and not by_human(m) and not m["id"].startswith(PREFIX))
     return [
         m
-        for m in messages
-        if _is_question(m) and answer_id(m["id"]) not in ids and m["id"] not in answered and moment(m["at"]) >= human
+        for m in unseen_by_staff(messages, unsynced)
+        if _is_question(m) and answer_id(m["id"]) not in ids and m["id"] not in answered
     ]
 
 
-def last_human_reply(messages: Sequence[Message]) -> float:
-    """When a person last replied, or 0."""
-    return max((moment(m["at"]) for m in messages if by_human(m) and _is_reply(m)), default=0)
+def unseen_by_staff(messages: Sequence[Message], unsynced: Collection[str]) -> list[Message]:
+    """The messages that no person has replied to. The last reply covers the earlier ones that it has not missed."""
+    last = last_human_reply(messages)
+    if not last:
+        return list(messages)
+    covered = _ancestors(messages, lambda m: m is last)
+    covered |= {m["id"] for m in messages if moment(m["at"]) < moment(last["at"])}
+    covered -= missed_by_reply(messages, unsynced)
+    covered |= _ancestors(messages, lambda m: m is not last and _is_human_reply(m))
+    return [m for m in messages if m["id"] not in covered]
+
+
+def missed_by_reply(messages: Sequence[Message], unsynced: Collection[str]) -> set[str]:
+    """The ids of the earlier messages that the last reply of a person had not seen.
+
+    Its node lacked them, or they are behind the message that the reply names as the last one on the person's page.
+    """
+    last, ids = last_human_reply(messages), [m["id"] for m in messages]
+    if not last:
+        return set()
+    saw = last["metadata"].get("saw")
+    missed = {*unsynced, *(ids[ids.index(saw) + 1 : ids.index(last["id"])] if saw in ids else ())}
+    return {m["id"] for m in messages if m["id"] in missed and moment(m["at"]) <= moment(last["at"])}
+
+
+def last_human_reply(messages: Sequence[Message]) -> Message | None:
+    """The latest reply of a person."""
+    return max(filter(_is_human_reply, reversed(messages)), key=lambda m: moment(m["at"]), default=None)
+
+
+def has_branches(messages: Sequence[Message]) -> bool:
+    """Whether some message does not reply to the one before it. Only then can two messages be concurrent."""
+    return any(later.get("parent") != earlier["id"] for earlier, later in pairwise(messages))
+
+
+def _ancestors(messages: Sequence[Message], matches: Callable[[Message], bool]) -> set[str]:
+    """The ids of the messages above those that match."""
+    above: set[str] = set()
+    for message in reversed(messages):
+        if message["id"] in above or matches(message):
+            above.add(message.get("parent", ""))
+    return above
+
+
+def _is_human_reply(message: Message) -> bool:
+    return by_human(message) and _is_reply(message)
 
 
 def parent_for(question: str, messages: Sequence[Message]) -> str:

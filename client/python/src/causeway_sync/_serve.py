@@ -18,6 +18,7 @@ from ._session import path_of, sessions_call
 from ._takeover import moment
 from ._turn import AsyncTurn, Settings, handling
 from ._types import Change, Document
+from ._unsynced import unsynced_at_reply
 
 MOST_CONVERSATIONS = 1024  # in memory; further changes wait at the node
 LOOK_BACK = 7 * 24 * 3600  # seconds beyond max_age, for questions that were asked while no agent ran
@@ -122,7 +123,9 @@ class Agent:
 
     async def has_questions(self, id: str) -> bool:
         try:
-            return bool(open_questions(await self.session(id).history(WINDOW)))
+            session = self.session(id)
+            messages = await session.history(WINDOW)
+            return bool(open_questions(messages, await session._run(unsynced_at_reply(session._calls, messages))))
         except CausewayError as error:
             return not gone(error)  # the visit tries again, and reports the error
 

@@ -68,14 +68,18 @@ def unanswered(document: Document) -> list[Unanswered]:
     ]
 
 
-def set_waiting(calls: SessionCalls, reason: Reason, waits: bool, document: Document | None = None) -> Steps[Document]:
+def set_waiting(
+    calls: SessionCalls, reason: Reason, waits: bool, document: Document | None = None, seen: str = ""
+) -> Steps[Document]:
+    """The node keeps the label if the customer has written since ``seen``, or else since the document."""
     if reason not in get_args(Reason.__value__):
         raise ValueError(f"reason is {reason!r}, want handoff, approval or failed")
     document, label = document or (yield from calls.marked_document()), "waiting." + reason
-    if (document["labels"].get(label) == "yes") == waits:  # another write would restart the waiting time
+    if not waits and document["labels"].get(label) != "yes":
         return document
+    query = None if waits else {"seen": seen or document["version"]}
     try:
-        return (yield from calls.ask("PATCH", "labels", body={label: "yes" if waits else None}))
+        return (yield from calls.ask("PATCH", "labels", body={label: "yes" if waits else None}, query=query))
     except Problem as problem:
         if problem.status not in (403, 404, 405, 413) or problem.code.startswith("session_"):
             raise
@@ -110,19 +114,19 @@ def reply(calls: SessionCalls, text: str) -> Steps[Message]:
     try:
         message = yield from calls.append({"role": "assistant", "content": text, "metadata": {"human": True}})
     except NotDurable:
-        yield from list_reply(calls.without_level())
+        yield from list_reply(calls.without_level(), "")
         raise
-    yield from list_reply(calls.without_level())
+    yield from list_reply(calls.without_level(), message["version"])
     return message
 
 
-def list_reply(calls: SessionCalls) -> Steps[None]:
-    """Follows a person's reply, which ends the wait for one."""
+def list_reply(calls: SessionCalls, version: str) -> Steps[None]:
+    """Follows a person's reply, which ends the wait for one. A question behind the reply's version goes on waiting."""
     try:
         document = yield from calls.marked_document()
         if answered := dict.fromkeys(marks(document)):
             document = yield from calls.ask("PATCH", "context", body={"causeway_unanswered": answered})
-        yield from set_waiting(calls, "failed", False, document)
-        yield from set_waiting(calls, "handoff", False, document)
+        yield from set_waiting(calls, "failed", False, document, version)
+        yield from set_waiting(calls, "handoff", False, document, version)
     except CausewayError as error:  # the caller must not send the reply again
         log.warning("the waiting list was not updated for session %s: %s", calls.id, error)

@@ -4,7 +4,7 @@ import { unanswered } from "./causeway.js";
 import { randomKey } from "./outbox.js";
 
 /** @typedef {import("./causeway.js").SessionDocument} SessionDocument */
-/** @typedef {{ type: string, body: object }} Part one write of a batch */
+/** @typedef {{ type: string, body: object, seen?: string }} Part one write of a batch */
 
 const MOST_LABELS = 64;
 const HANDOFF = "waiting.handoff";
@@ -15,24 +15,24 @@ const patch = (object, entries) => (entries.length ? [{ type: "patch", body: { [
 
 /**
  * Always removes the label of a handoff, because a takeover that waits in the queue may set it. The label of a failure
- * stays unless the person saw a failure, because the reply may wait in the queue while another question fails.
+ * stays unless the person saw a failure. The reply may wait in the queue while the customer asks again, so it says what the person saw.
  * @param {SessionDocument} about
  * @param {string} content
+ * @param {string | undefined} saw the id of the last message on the page
  */
-export function reply(about, content) {
+export function reply(about, content, saw) {
   const marks = unanswered(about),
     sawFailure = marks.length > 0 || about.labels[FAILED] === "yes";
   return [
-    { type: "append", body: { id: `m-${randomKey()}`, role: "assistant", content, metadata: { human: true } } },
+    { type: "append", body: { id: `m-${randomKey()}`, role: "assistant", content, metadata: { human: true, saw } } },
     ...patch("causeway_unanswered", marks.map(({ question }) => [question, null])),
-    { type: "labels", body: { [HANDOFF]: null, ...(sawFailure && { [FAILED]: null }) } },
+    { type: "labels", body: { [HANDOFF]: null, ...(sawFailure && { [FAILED]: null }) }, seen: about.version },
   ];
 }
 
-/** @param {SessionDocument} about @param {string} by @param {string} from @param {boolean} behindOthers whether earlier writes wait, which may remove the label */
-export function takeOver(about, by, from, behindOthers) {
-  // Setting the label again would restart the waiting time, and a label too many would fail the takeover.
-  const lists = about.labels[HANDOFF] === "yes" ? behindOthers : Object.keys(about.labels).length < MOST_LABELS;
+/** @param {SessionDocument} about @param {string} by @param {string} from */
+export function takeOver(about, by, from) {
+  const lists = HANDOFF in about.labels || Object.keys(about.labels).length < MOST_LABELS; // a label too many would fail the takeover
   return [...patch("takeovers", [[randomKey(), { by, from }]]), ...(lists ? [{ type: "labels", body: { [HANDOFF]: "yes" } }] : [])];
 }
 
@@ -44,7 +44,7 @@ export function takeOver(about, by, from, behindOthers) {
  */
 export function handBack(about, by, until) {
   const open = Object.entries(about.context.takeovers ?? {}).filter(([, takeover]) => takeover?.from && !takeover.until);
-  const unlist = about.labels[HANDOFF] === "yes" ? [{ type: "labels", body: { [HANDOFF]: null } }] : [];
+  const unlist = about.labels[HANDOFF] === "yes" ? [{ type: "labels", body: { [HANDOFF]: null }, seen: about.version }] : [];
   return [...patch("takeovers", open.map(([id]) => [id, { back_by: by, until }])), ...unlist];
 }
 

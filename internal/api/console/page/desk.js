@@ -22,14 +22,16 @@ export class Desk {
   #app;
   #session;
   #changed;
+  #lastShown;
 
   /**
    * @param {any} app
    * @param {import("./causeway.js").Session} session
    * @param {() => void} changed makes the next look read the conversation again
+   * @param {() => string | undefined} lastShown gives the id of the last message on the page
    */
-  constructor(app, session, changed) {
-    [this.#app, this.#session, this.#changed] = [app, session, changed];
+  constructor(app, session, changed, lastShown) {
+    [this.#app, this.#session, this.#changed, this.#lastShown] = [app, session, changed, lastShown];
   }
 
   /**
@@ -57,8 +59,7 @@ export class Desk {
   /** @param {SessionDocument} about */
   #takeOver(about) {
     focus(".reply textarea"); // before the node answers, or a typed space would press the button again
-    const behindOthers = this.#app.outbox.waiting(about).length > 0;
-    return this.#send("Take over", batches.takeOver(about, this.#app.person, this.#now(about), behindOthers));
+    return this.#send("Take over", batches.takeOver(about, this.#app.person, this.#now(about)));
   }
 
   /**
@@ -129,7 +130,7 @@ export class Desk {
       drafts.set(about, "reply", draft);
     };
     const run = () => {
-      const sent = this.#send("Reply", batches.reply(about, text), { type: "reply", text });
+      const sent = this.#send("Reply", batches.reply(about, text, this.#lastShown()), { type: "reply", text });
       setDraft("");
       scrollTo(0, document.body.scrollHeight);
       return sent.catch((/** @type {Error} */ error) => {

@@ -54,7 +54,7 @@ export class Talk {
     this.title = id;
     this.attachments = new Attachments(app, this.#session);
     this.start = query.get("at"); // a message that was found
-    this.#desk = new Desk(app, this.#session, () => this.changed());
+    this.#desk = new Desk(app, this.#session, () => this.changed(), () => this.#messages.at(-1)?.id);
     this.#cards = new Approvals(app, () => this.changed());
     this.pins = new Pins(app, this.#session, () => this.changed());
   }

@@ -59,6 +59,7 @@ var queryParams = map[string]struct{ kind, doc string }{
 	"changed":    {"string", "for a feed of all spaces: next of an earlier answer, to list the spaces that have changed since; any other text lists all"},
 	"op":         {"string", "in place of since: the page begins with the change of this op, and may lack others"},
 	"held":       {"boolean", "true: the page also gives the version of all that the node has"},
+	"seen":       {"string", "the version that the client had read; the label of a waiting question is not removed if a user has written since"},
 	"brief":      {"boolean", "true: a write is answered without a body, or with its view alone; in a page the version of each item is empty, in a run of digests that of the space, in the status that of each space"},
 	"signals":    {"boolean", "false: changes only"},
 	"at":         {"string", "core for any core node, or the name of one: its digest, asked for over the link"},

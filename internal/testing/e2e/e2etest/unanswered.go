@@ -17,7 +17,8 @@ type ServingAgent func(ctx context.Context, node string, maxAge time.Duration) e
 
 // MarksUnanswered checks that an agent marks and lists what it cannot answer, and tries again when staff ask.
 func MarksUnanswered(t *testing.T, agent ServingAgent) {
-	node, ctx := NewCluster(t, 0).CoreURL, Context(t)
+	cluster, ctx := NewCluster(t, 1), Context(t)
+	node := cluster.CoreURL
 	stop := agent.start(t, node, time.Hour)
 	failed, forgotten, replied := newCustomer(t, node, "failed"), newCustomer(t, node, "forgotten"), newCustomer(t, node, "replied")
 	failed.ask("silent")
@@ -59,6 +60,33 @@ func MarksUnanswered(t *testing.T, agent ServingAgent) {
 	missed.mend()
 	missed.answered()
 	failed.shows("") // the handler has chosen not to answer "silent"
+
+	keepsUnseenQuestions(t, cluster)
+}
+
+// keepsUnseenQuestions needs an agent at the core, for which each question is too old. Replies of staff must not close the questions
+// that they had not seen, although those are older.
+func keepsUnseenQuestions(t *testing.T, cluster *Cluster) {
+	ctx, site := Context(t), cluster.Sites[0]
+	office := newCustomer(t, cluster.CoreURL, "cut")
+	office.must(office.TakeOver(ctx))
+	cluster.Converge("default", cluster.URLs()...)
+	shop := newCustomer(t, site.URL, "cut")
+	site.Cut(false)
+	shop.ask("dizzy")
+	office.must(office.Reply(ctx, "Hello"))
+	office.must(office.Reply(ctx, "Are you there?"))
+	office.shows("")
+	site.Cut(true)
+	office.shows("failed handoff dizzy:takeover")
+	office.must(office.Reply(ctx, "Somebody is coming"))
+	office.shows("")
+
+	office.ask("seen")
+	office.ask("unseen")
+	office.shows("failed handoff seen:takeover unseen:takeover")
+	office.must(office.Append(ctx, client.Draft{Role: "assistant", Text: "From an old page", Metadata: []byte(`{"human":true,"saw":"seen"}`)}))
+	office.shows("failed handoff unseen:takeover")
 }
 
 func (agent ServingAgent) start(t *testing.T, node string, maxAge time.Duration) (stop func()) {
