@@ -102,8 +102,6 @@ class Excuse(Enum):
 KNOWN_ISSUES = {
     Excuse.UNKNOWN_COPY: "removal-misses-moved-copy",
     Excuse.FORK_IN_CUT: "deleted-response-stays-in-copy",
-    Excuse.OWN_WORDS: "own-messages-left-out",
-    Excuse.NAMELESS_HISTORY: "resent-history-undoes-erasure",
     Excuse.ONLY_RETRY_SAW: "retried-clearing-spares-message",
     Excuse.LATER_LABEL: "concurrent-label-vanishes",
 }

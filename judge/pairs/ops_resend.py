@@ -87,9 +87,16 @@ def has_every_answer(t: Step) -> bool:
 
 
 def follows_removal(t: Step) -> bool:
-    if t.script.style & LONG and any(e.op in ("redis_pop", "compact") and t.saw(e) for e in t.script.done):
-        return True  # the first messages have no markers
-    return any(slot[:1] in ((), ("message",)) for e in t.script.done if t.saw(e) for _, slot in e.original.removed)
+    """Whether messages were removed, and the history lacks the last two turns, or those came before the removal."""
+    seen = [e for e in t.script.done if t.saw(e)]
+    removals = [e for e in seen if any(slot[:1] in ((), ("message",)) for _, slot in e.original.removed)]
+    if t.script.style & LONG:  # the first messages have no markers
+        removals += [e for e in seen if e.op in ("redis_pop", "compact")]
+    turns = [e for e in seen if e.original.asks_model]
+    last_two = turns[-2:]
+    is_whole = all(e is e.original and e.turn and all(item in t.history for item in e.turn) for e in last_two)
+    in_order = len(turns) > 1 and turns[-1].saw(turns[-2]) and all(turns[-2].saw(e) for e in removals + turns[:-2])
+    return bool(removals) and not (is_whole and in_order)
 
 
 def before_question(t: Step, history: list[Json]) -> list[Json]:

@@ -13,6 +13,7 @@
 //	request:        q2 a2 q3 a3 q4      (the program has answered q3 itself)
 //	                   ^ the border
 //
-// HAZARD: a removed message leaves no trace of its text, so nothing tells it from a turn of the program's own. After a
-// removal the border is therefore the request's last answer, a3 in the example, whether the session has that answer or not.
+// HAZARD: a removed message leaves no trace of its text, so nothing tells it from a turn of the program's own. If a
+// removal may have taken something behind the session's last answer, the border is therefore the request's last answer, a3 in
+// the example, whether the session has that answer or not.
 package resent

@@ -19,7 +19,7 @@ type Ending struct {
 	Away    bool // some messages could not be read, because only the core has them
 
 	Removed      bool // a message of this chat, or of its person, may have been removed
-	ClearedSince bool // the session was cleared or compacted after its last finished turn
+	ClearedSince bool // the session was cleared or compacted, and its last finished turn had not seen that
 
 	Chain    bool // a reply to a response gets its history from this session, which must therefore store summaries too
 	Customer bool // the client may not add answers of its own
@@ -144,8 +144,29 @@ func (s *Ending) stopsAt(input []Item, shared int) bool {
 	})
 	call := s.Items[at].Call
 	openCall := call != "" && !slices.ContainsFunc(later, func(item Stored) bool { return item.Call == call })
-	if s.Removed {
+	if s.Removed && !(s.isWholeFrom(at) && s.sharesAnswerBefore(input, shared, at)) {
 		return openCall && !wentOn
 	}
 	return openCall || !wentOn
+}
+
+// isWholeFrom reports whether the item at an index belongs to the last finished turn, and no removal has taken anything behind it.
+// A chain cannot tell, because a later turn may have gone to another chain.
+func (s *Ending) isWholeFrom(at int) bool {
+	if s.Chain || s.ClearedSince || at >= s.Finished || slices.ContainsFunc(s.Items[at:s.Finished], Stored.Asks) {
+		return false
+	}
+	return !slices.ContainsFunc(s.Items[at:], func(item Stored) bool { return item.Removed })
+}
+
+// sharesAnswerBefore reports whether the input and the session also agree on the question of a shared answer, and on the answer
+// before that question. One turn is too little: a stale tab may have said "Hello" too, and gone on with what was removed since.
+func (s *Ending) sharesAnswerBefore(input []Item, shared, at int) bool {
+	sentQuestion, storedQuestion := lastIndex(input[:shared], Item.Asks), lastIndex(s.Items[:at], Stored.Asks)
+	if sentQuestion < 0 || storedQuestion < 0 || !s.Items[storedQuestion].is(input[sentQuestion]) {
+		return false
+	}
+	sent := lastIndex(input[:sentQuestion], Item.Answers)
+	stored := lastIndex(s.Items[:storedQuestion], func(item Stored) bool { return item.Answers() && !item.Removed })
+	return sent >= 0 && stored >= 0 && s.Items[stored].is(input[sent])
 }
