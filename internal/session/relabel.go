@@ -85,8 +85,12 @@ func LabelsOf(body Body) (map[string]string, KnownErasures, bool) {
 	return x.Set, x.Knew, relabels
 }
 
-// AllLabels returns the winning value of each key of an opened session, in a new map.
+// AllLabels returns the winning value of each key, in a new map. A head without an opening has no labels: that of an
+// erasure request, of a checkpoint, or of a session whose opening is still on its way.
 func (m *Head) AllLabels() map[string]string {
+	if !m.Opened() {
+		return map[string]string{}
+	}
 	labels := m.LabelsOfOpening(&m.Opens[0])
 	for _, v := range m.Relabels {
 		if !m.hasLost(v.Key, v.Dot) {
