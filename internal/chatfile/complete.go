@@ -43,9 +43,14 @@ func (c *Conversation) checkMessage(name string, source any, turns []Turn) {
 	}
 }
 
-// checkLastTurn is checkMessage for the formats that make one turn of each message.
+// checkLastTurn mends the content of the last turn, and then is checkMessage, for the formats that make one turn of each message.
 func (c *Conversation) checkLastTurn(number int, source json.RawMessage) error {
 	last := c.Turns[len(c.Turns)-1:]
+	if has(source, "role", "from", "data", "kwargs", "content") { // a message, and no item such as the run of a hosted tool
+		if err := c.mendContent(fmt.Sprint(number), &last[0]); err != nil {
+			return err
+		}
+	}
 	if last[0].says() {
 		return nil
 	}

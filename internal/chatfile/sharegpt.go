@@ -1,6 +1,7 @@
 package chatfile
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"strings"
@@ -59,9 +60,9 @@ func fromShareGPT(list []member) (Conversation, error) {
 	return c, nil
 }
 
-// callIn reads a call that stands as text: {"name": …, "arguments": …}.
+// callIn reads a call, which usually stands as text: {"name": …, "arguments": …}.
 func callIn(value json.RawMessage) []member {
-	list, err := membersOf([]byte(text(value)))
+	list, err := membersOf([]byte(cmp.Or(text(value), string(value))))
 	if err != nil || text(find(list, "name")) == "" {
 		return nil
 	}

@@ -69,6 +69,11 @@ type Part struct {
 	original
 }
 
+// IsUnknownData reports whether no API knows a part, so that every model gets the part's JSON as text.
+func (p *Part) IsUnknownData() bool {
+	return p.Kind == Text && p.unread != nil && p.Text == string(p.unread)
+}
+
 // Call is a tool call. It counts if it has a name.
 type Call struct {
 	ID        string          // as given; empty if there was none
