@@ -79,7 +79,7 @@ func runExport(ctx context.Context, args []string, std streams) error {
 	if err != nil {
 		return err
 	}
-	if err := reportExport(summary, std.err, result, time.Since(begun), *asJSON); err != nil {
+	if err := reportExport(summary, std.err, &o, result, time.Since(begun), *asJSON); err != nil {
 		return err
 	}
 	if !result.IsWhole() && !gaps.accepted() {
@@ -113,7 +113,7 @@ func checkEmptyDefault(ctx context.Context, api *client.Client, space string) er
 }
 
 // reportExport names what was left out, and prints the summary.
-func reportExport(summary, warnings io.Writer, r *exporter.Result, took time.Duration, asJSON bool) error {
+func reportExport(summary, warnings io.Writer, o *exporter.Options, r *exporter.Result, took time.Duration, asJSON bool) error {
 	if err := warnOfExportSelection(warnings, r); err != nil {
 		return err
 	}
@@ -128,8 +128,15 @@ func reportExport(summary, warnings io.Writer, r *exporter.Result, took time.Dur
 	}
 	s := importSummary{Conversations: r.Conversations, Turns: r.Turns, Seconds: took.Seconds(), MissingFiles: int64(len(r.MissingFiles))}
 	s.TurnsPerS = float64(s.Turns) / max(s.Seconds, 1e-9)
+	s.LeftOut = o.LeftOut()
+	if r.Unfit > 0 {
+		s.LeftOut = append(s.LeftOut, plural(r.Unfit, "session")+" without a conversation")
+	}
 	if asJSON {
 		return printJSON(summary, s)
+	}
+	if len(s.LeftOut) > 0 {
+		fmt.Fprintf(warnings, "the format %s leaves out: %s; the format causeway has them\n", o.Format, strings.Join(s.LeftOut, ", "))
 	}
 	_, err := fmt.Fprintf(summary, "exported %d conversations, %d turns in %.1f s: %.0f turns/s\n",
 		s.Conversations, s.Turns, s.Seconds, s.TurnsPerS)

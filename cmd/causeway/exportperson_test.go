@@ -58,6 +58,36 @@ func TestExportFromAllSpaces(t *testing.T) {
 		c.get("/v1/sessions?label=user=son&after=clinic/owned").is(200, `"id":"visit"`).lacks("owned")
 		c.get("/v1/spaces/shop/sessions/other/copy?label=user=son").is(404)
 	})
+	t.Run("has her state as rows too, and no shared one", func(t *testing.T) {
+		for session, note := range map[string]string{"family": "mother's case", "owned": "son's case"} {
+			c.ask("POST", "/v1/spaces/clinic/sessions/"+session+"/texts/notes/edits", `{"edits":[{"pos":0,"ins":"`+note+`"}]}`).is(200)
+		}
+		c.ask("PATCH", "/v1/spaces/clinic/sessions/family/labels", `{"email":"mother@example.org"}`).is(200)
+		c.ask("POST", "/v1/spaces/profiles/sessions", `{"id":"son","labels":{"user":"son","email":"son@example.org"},"context":{"has":"asthma"}}`).is(201)
+		state := []string{"son's note", "son's case", "son@example.org", "asthma"}
+		for _, format := range []string{"csv", "rows"} {
+			code, got, errs := cli(t, "", "export", "--all-spaces", "--label", "user=son", "--format", format, "--data", c.cfg.Data)
+			if code != 0 || !containsAll(got, state) || strings.Contains(got, "mother") || strings.Contains(errs, "leaves out") || !strings.Contains(errs, " 3 turns") {
+				t.Errorf("the son's export as %s: exit %d\n%s%s", format, code, got, errs)
+			}
+			if answer := c.get("/v1/export?label=user=son&as=" + format).is(200); answer.body != got {
+				t.Errorf("the request gives\n%s\nand the command\n%s", answer.body, got)
+			}
+			c.get("/v1/export?as="+format).is(200, "son's cough").lacks(`"session.`)
+		}
+		c.admin("erase", "son", "--space", "profiles")
+	})
+	t.Run("names what its format leaves out", func(t *testing.T) {
+		c.ask("POST", "/v1/spaces/forms/sessions", `{"id":"profile","context":{"has":"gout"}}`).is(201)
+		c.open("forms", "chat", "Hello")
+		for _, flags := range []string{"--format openai", "--format csv", "--format openai --json"} {
+			code, out, errs := cli(t, "", append(strings.Fields("export --space forms "+flags), "--data", c.cfg.Data)...)
+			named := containsAll(errs, []string{"labels", "context", "texts", "1 session without a conversation"})
+			if code != 0 || !strings.Contains(out, "Hello") || !named || json.Valid([]byte(errs)) != strings.Contains(flags, "json") {
+				t.Errorf("export %s: exit %d, %s%s; want success, and what is left out", flags, code, out, errs)
+			}
+		}
+	})
 	t.Run("can be imported", func(t *testing.T) {
 		file := filepath.Join(t.TempDir(), "son.jsonl")
 		export("--all-spaces --label user=son --out " + file)
@@ -129,7 +159,7 @@ func TestExportFromAllSpaces(t *testing.T) {
 		c.ask("PUT", visit+"/tools/c1/approval", `{"tool":"order","arguments":{"mg":4750}}`).is(200)
 		c.ask("POST", visit+"/tools/c1/decision", `{"verdict":"change","arguments":{"mg":125}}`, "Causeway-Actor", "nurse").is(200)
 		c.ask("POST", visit+"/tools/c1/outcome", `{"state":"ran","arguments":{"mg":125}}`).is(200)
-		c.says("export --space shop --label user=son --format csv", "shop,visit,son,", ",core-1,true,",
+		c.says("export --space shop --label user=son --format csv", `"shop","visit","son",`, `,"core-1",true,`,
 			`order {""mg"":4750}`, `by nurse at core-1: change {""mg"":125}`, "\nran 20")
 		c.says("export --space shop --format rows", `"by":"nurse"`, `"state":"ran"`)
 	})

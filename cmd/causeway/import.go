@@ -24,6 +24,8 @@ type importSummary struct {
 	MissingFiles  int64       `json:"missing_files,omitempty"` // attachments and large values of which an export has only the name
 	Removed       int64       `json:"removed,omitempty"`       // messages that an import skipped because they were removed from their sessions
 	OwnLabels     int64       `json:"own_labels,omitempty"`    // conversations whose file has another value for a key of --label
+
+	LeftOut []string `json:"left_out,omitempty"` // what the format of an export has no place for
 }
 
 type importNews struct {

@@ -236,12 +236,12 @@ func (d *exportDownload) readWhole(ctx context.Context, hold *limits.Hold, space
 
 // encode returns the lines of a session, which may be none.
 func (d *exportDownload) encode(ctx context.Context, entry excerpt.Entry, id string, whole *session.Copy) ([]byte, error) {
-	space := entry.Space
 	if excerpt.IsRowFormat(d.format) {
-		if service.HoldsOwnState(whole.Session.ID, whole.Session.Labels) {
-			return nil, nil
+		rows, err := d.rowsOf(ctx, entry.Space, id, whole)
+		if err != nil {
+			return nil, err
 		}
-		return excerpt.EncodeRows(d.format, excerpt.RowsOf(space, whole, d.dates))
+		return excerpt.EncodeRows(d.format, rows)
 	}
 	if !d.dates.Cut(whole, entry.Shared) {
 		return nil, nil
@@ -251,19 +251,41 @@ func (d *exportDownload) encode(ctx context.Context, entry excerpt.Entry, id str
 		return nil, err
 	}
 	if d.query.Space == "" {
-		c.Space = space
+		c.Space = entry.Space
 	}
-	for _, name := range whole.Session.Texts {
+	if c.Texts, err = d.readTexts(ctx, entry.Space, id, whole.Session.Texts); err != nil {
+		return nil, err
+	}
+	line, err := rawjson.Marshal(&c)
+	return append(line, '\n'), err
+}
+
+func (d *exportDownload) rowsOf(ctx context.Context, space, id string, whole *session.Copy) ([]excerpt.Row, error) {
+	if service.HoldsOwnState(whole.Session.ID, whole.Session.Labels) {
+		return nil, nil
+	}
+	if d.query.Label == "" {
+		return excerpt.RowsOf(space, whole, d.dates), nil
+	}
+	texts, err := d.readTexts(ctx, space, id, whole.Session.Texts)
+	if err != nil {
+		return nil, err
+	}
+	return excerpt.RowsWithState(space, whole, texts, d.dates), nil
+}
+
+// readTexts reads a session's texts, and leaves out the empty ones.
+func (d *exportDownload) readTexts(ctx context.Context, space, id string, names []string) (texts map[string]string, _ error) {
+	for _, name := range names {
 		text, err := d.svc.Text(ctx, space, id, name)
 		if err != nil {
 			return nil, err
 		}
 		if text.Text != "" {
-			session.Assign(&c.Texts, name, text.Text)
+			session.Assign(&texts, name, text.Text)
 		}
 	}
-	line, err := rawjson.Marshal(&c)
-	return append(line, '\n'), err
+	return texts, nil
 }
 
 // addOrigins gives the messages of a copy their origins. A copy leaves those out, because they mean nothing in another cluster.

@@ -3,7 +3,6 @@ package excerpt
 import (
 	"bytes"
 	"cmp"
-	"encoding/csv"
 	"regexp"
 	"slices"
 	"strconv"
@@ -35,12 +34,10 @@ func RowHeader(format string) string {
 func EncodeRows(format string, list []Row) ([]byte, error) {
 	var out bytes.Buffer
 	if format == CSV {
-		records := make([][]string, len(list))
 		for i := range list {
-			records[i] = list[i].cells()
+			out.WriteString(strings.Join(list[i].cells(), ",") + "\n")
 		}
-		err := csv.NewWriter(&out).WriteAll(records)
-		return out.Bytes(), err
+		return out.Bytes(), nil
 	}
 	for i := range list {
 		line, err := rawjson.Marshal(&list[i])
@@ -54,8 +51,8 @@ func EncodeRows(format string, list []Row) ([]byte, error) {
 
 func (r *Row) cells() []string {
 	return []string{
-		escapeCell(r.Space), escapeCell(r.Session), escapeCell(r.Person), r.Time.Format(rowTimeLayout), escapeCell(r.Role), escapeCell(r.Text),
-		escapeCell(r.Model), escapeCell(r.Site), strconv.FormatBool(r.Human), escapeCell(r.Author), escapeCell(r.Message), escapeCell(describeApprovals(r.Approvals)),
+		idCell(r.Space), idCell(r.Session), idCell(r.Person), r.Time.Format(rowTimeLayout), idCell(r.Role), textCell(r.Text),
+		idCell(r.Model), idCell(r.Site), strconv.FormatBool(r.Human), idCell(r.Author), idCell(r.Message), textCell(describeApprovals(r.Approvals)),
 	}
 }
 
@@ -90,16 +87,33 @@ func describeApprovals(list []approvals.Approval) string {
 	return strings.Join(lines, "\n")
 }
 
-// convertibleCell matches the cells that a spreadsheet may take for a formula, a number, a date or a truth value: all that begin
-// with neither a letter nor a bracket, and a few words.
-var convertibleCell = regexp.MustCompile(`(?i)^[^\pL\[{]|^(true|false)\s*$|^(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*[\s.,/-]*\d[\d\s.,/:-]*$`)
+var (
+	// formulaCell matches the cells that a spreadsheet may run as a formula. It also matches a leading apostrophe, so that a
+	// program gets each cell back by removing one.
+	formulaCell = regexp.MustCompile(`^['\t\r\n]|^[\pZ\pC]*[=+\-@＝＋－＠]`)
+	// convertibleCell matches the cells that a spreadsheet may take for a number, a date, an error or a truth value in some
+	// language: those with a digit that begin with neither a letter nor a bracket, and a few words.
+	convertibleCell = regexp.MustCompile(`(?is)^[#\pN]|^[^\pL\[{].*\pN|^\s*(true|false)\s*$|` +
+		`^(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*[\s.,/-]*\d[\d\s.,/:-]*$`)
+	// signedNumber matches ids such as telephone numbers. They begin like a formula, but can do no harm.
+	signedNumber = regexp.MustCompile(`^[+-]\d+$`)
+)
 
-// escapeCell puts an apostrophe before a cell that a spreadsheet may convert. A cell that begins with an apostrophe gets one
-// too, so a program gets each text back by removing one.
-func escapeCell(cell string) string {
-	cell = strings.ToValidUTF8(cell, "\ufffd")
-	if convertibleCell.MatchString(cell) {
-		return "'" + cell
+// textCell returns the cell for a text. It has an added apostrophe if a spreadsheet may run or convert the text.
+func textCell(text string) string {
+	return quoteCell(text, formulaCell.MatchString(text) || convertibleCell.MatchString(text))
+}
+
+// idCell returns the cell for a name or an id. Other tables are joined on it, so it has an added apostrophe only if a
+// spreadsheet may run it.
+func idCell(id string) string {
+	return quoteCell(id, formulaCell.MatchString(id) && !signedNumber.MatchString(id))
+}
+
+// quoteCell quotes every cell. Package encoding/csv leaves semicolons and tabs unquoted, at which spreadsheets split too.
+func quoteCell(cell string, apostrophe bool) string {
+	if apostrophe {
+		cell = "'" + cell
 	}
-	return cell
+	return `"` + strings.ReplaceAll(strings.ToValidUTF8(cell, "\ufffd"), `"`, `""`) + `"`
 }

@@ -14,7 +14,7 @@ import (
 
 // This file makes the flat format of an export, which has a row for each message, as CSV or JSON lines.
 
-// Row is one message. docs/reference/export-format.md describes the columns.
+// Row is one message, or one value of [RowsWithState]. docs/reference/export-format.md describes the columns.
 type Row struct {
 	Space   string    `json:"space"`
 	Session string    `json:"session"`
@@ -29,10 +29,26 @@ type Row struct {
 	Message string    `json:"message"`
 
 	Approvals []approvals.Approval `json:"approvals,omitempty"`
+
+	isState bool // the row is no message
 }
 
 // RowsOf returns the rows of a session's messages in a range of dates. The copy is whole, and its messages have their origins.
 func RowsOf(space string, whole *session.Copy, dates Range) []Row {
+	return withApprovals(messageRows(space, whole, dates))
+}
+
+// withApprovals gives the first row the approvals that belong to no row.
+func withApprovals(list []Row, apart []approvals.Approval) []Row {
+	if len(list) > 0 {
+		list[0].Approvals = append(apart, list[0].Approvals...)
+	}
+	return list
+}
+
+// messageRows also returns the approvals that belong to no row: those from before the first message, and those of a message
+// that a compaction has removed.
+func messageRows(space string, whole *session.Copy, dates Range) (list []Row, apart []approvals.Approval) {
 	messages := make([]session.Message, len(whole.Messages))
 	for i := range whole.Messages {
 		messages[i] = whole.Messages[i].Message
@@ -42,7 +58,6 @@ func RowsOf(space string, whole *session.Copy, dates Range) []Row {
 	for i := range messages {
 		asked[messages[i].ID] = nil
 	}
-	var apart []approvals.Approval // from before the first message, or of a message that a compaction has removed
 	for _, a := range approvals.InCopy(whole.Changes) {
 		if _, stored := asked[a.Message]; stored {
 			asked[a.Message] = append(asked[a.Message], a)
@@ -50,7 +65,6 @@ func RowsOf(space string, whole *session.Copy, dates Range) []Row {
 			apart = append(apart, a)
 		}
 	}
-	var list []Row
 	for i := range messages {
 		m := &messages[i]
 		s, person := said.Of(m), people.next(m)
@@ -61,6 +75,8 @@ func RowsOf(space string, whole *session.Copy, dates Range) []Row {
 			if len(list) > 0 { // an approval that belongs to no call names the last message, which may have no row
 				last := &list[len(list)-1]
 				last.Approvals = append(last.Approvals, asked[m.ID]...)
+			} else {
+				apart = append(apart, asked[m.ID]...)
 			}
 			continue
 		}
@@ -78,18 +94,16 @@ func RowsOf(space string, whole *session.Copy, dates Range) []Row {
 		}
 		list = append(list, row)
 	}
-	if len(list) > 0 {
-		list[0].Approvals = append(apart, list[0].Approvals...)
-	}
-	return list
+	return list, apart
 }
 
 // memoryRole is the role of an item in the memory store. The other state of adapters only repeats messages.
 const memoryRole = "memory"
 
-// isQuestion reports whether a user has written a message. Some APIs give the results of tools the role "user" too.
+// isQuestion reports whether a user has written a message. Some APIs give the results of tools the role "user" too, and a
+// model takes any unknown role for a user, also that of a memory.
 func isQuestion(m *session.Message, s said.Message) bool {
-	return modelapi.RoleFor(m.Role) == modelapi.User && (!s.Has(modelapi.PieceResult) || s.Words() != "")
+	return m.Role != memoryRole && modelapi.RoleFor(m.Role) == modelapi.User && (!s.Has(modelapi.PieceResult) || s.Words() != "")
 }
 
 // modelOf returns the model that the metadata of a message names, or "".

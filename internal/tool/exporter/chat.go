@@ -24,8 +24,11 @@ func (ex *exporter) fetchChat(ctx context.Context, entry excerpt.Entry) (fetched
 	if err := ex.readWhole(func(api *client.Client) error { return api.Do(ctx, call, &d) }); err != nil {
 		return fetched{}, err
 	}
-	if service.HoldsOwnState(d.ID, d.Labels) || d.MessageCount == 0 {
+	if service.HoldsOwnState(d.ID, d.Labels) {
 		return fetched{gone: true}, nil
+	}
+	if d.MessageCount == 0 {
+		return fetched{unfit: true}, nil
 	}
 	forModel, err := ex.readView(ctx, entry, "model")
 	if err != nil {
@@ -45,7 +48,9 @@ func (ex *exporter) fetchChat(ctx context.Context, entry excerpt.Entry) (fetched
 		if err != nil {
 			return fetched{}, err
 		}
-		ex.opts.Dates.Cut(&whole, entry.Shared)
+		if !ex.opts.Dates.Cut(&whole, entry.Shared) {
+			return fetched{gone: true}, nil
+		}
 		forModel, stored = excerpt.Within(&whole, forModel), excerpt.Within(&whole, stored)
 		d.Context = whole.Session.Context
 		asked = approvals.InCopy(whole.Changes)
@@ -57,7 +62,7 @@ func (ex *exporter) fetchChat(ctx context.Context, entry excerpt.Entry) (fetched
 	if chat != nil {
 		chat.Approvals = asked
 	}
-	return fetched{ID: d.ID, chat: chat, gone: chat == nil}, nil
+	return fetched{ID: d.ID, chat: chat, unfit: chat == nil}, nil
 }
 
 // readWhole makes a call that fails if the node lacks something. Unless noWait is set, it waits for what is lacking.

@@ -42,9 +42,21 @@ type Options struct {
 	CheckEmpty func(context.Context) error
 }
 
+// LeftOut names what the format leaves out of every session. It is empty if the format has whole sessions.
+func (o *Options) LeftOut() []string {
+	switch {
+	case o.Format == FormatOpenAI:
+		return []string{"labels", "context", "texts", "metadata", "dates", "reasoning", "side questions", "replaced branches"}
+	case excerpt.IsRowFormat(o.Format) && o.Label == "":
+		return []string{"labels", "context", "texts", "metadata"}
+	}
+	return nil
+}
+
 // Result says what an export has written, and what it lacks.
 type Result struct {
 	Conversations, Turns int64
+	Unfit                int // sessions that are left out, because they have no message that the format takes
 
 	service.ExportGaps                 // where more sessions may be
 	AwaySessions       []string        // sessions that are left out, because the node could not fetch their history
@@ -105,7 +117,8 @@ type fetched struct {
 	entry excerpt.Entry
 	chat  *chatfile.Chat // in OpenAI's format; Conversation then has only the id
 	rows  []excerpt.Row  // in a flat format
-	gone  bool           // erased or expired since it was listed, or has nothing for the format
+	gone  bool           // erased or expired since it was listed, outside the range of dates, or state of the node
+	unfit bool           // has no message that the format takes
 	away  bool           // the node could not fetch the history; err says more
 	err   error
 }
@@ -116,7 +129,7 @@ func (f *fetched) line() (line any, turns int) {
 	case f.chat != nil:
 		return f.chat, len(f.chat.Messages)
 	case f.rows != nil:
-		return &f.Conversation, len(f.rows)
+		return &f.Conversation, excerpt.CountMessages(f.rows)
 	}
 	return &f.Conversation, len(f.Turns)
 }
@@ -162,7 +175,10 @@ func (ex *exporter) write(ctx context.Context, w io.Writer) error {
 		} else if f.err != nil {
 			return f.err
 		}
-		if f.gone || f.away {
+		if f.unfit {
+			ex.result.Unfit++
+		}
+		if f.gone || f.away || f.unfit {
 			continue
 		}
 		if err := ex.writeSession(ctx, buffered, &f); err != nil {

@@ -48,22 +48,43 @@ func (ex *exporter) fetchCopy(ctx context.Context, entry excerpt.Entry) (f fetch
 		return f, err
 	}
 	if excerpt.IsRowFormat(ex.opts.Format) {
-		f.rows = excerpt.RowsOf(entry.Space, &whole, ex.opts.Dates)
-		if len(f.rows) == 0 || service.HoldsOwnState(entry.ID, whole.Session.Labels) {
-			return fetched{gone: true}, nil
-		}
+		return ex.asRows(ctx, entry, &whole)
 	}
 	if !ex.opts.Dates.Cut(&whole, entry.Shared) {
 		return fetched{gone: true}, nil
 	}
-	f.Conversation, err = chatfile.FromCopy(&whole)
-	if err != nil || f.rows != nil {
+	if f.Conversation, err = chatfile.FromCopy(&whole); err != nil {
 		return f, err
 	}
 	if ex.opts.Space == "" {
 		f.Space = entry.Space
 	}
 	f.Texts, err = ex.readTexts(ctx, entry, whole.Session.Texts)
+	return f, err
+}
+
+// asRows returns a session in a flat format. The result has the conversation too, which names the files to save.
+func (ex *exporter) asRows(ctx context.Context, entry excerpt.Entry, whole *session.Copy) (f fetched, err error) {
+	if service.HoldsOwnState(entry.ID, whole.Session.Labels) {
+		return fetched{gone: true}, nil
+	}
+	var texts map[string]string
+	if ex.opts.Label == "" {
+		f.rows = excerpt.RowsOf(entry.Space, whole, ex.opts.Dates)
+	} else {
+		if texts, err = ex.readTexts(ctx, entry, whole.Session.Texts); err != nil {
+			return f, err
+		}
+		f.rows = excerpt.RowsWithState(entry.Space, whole, texts, ex.opts.Dates)
+	}
+	if !ex.opts.Dates.Cut(whole, entry.Shared) {
+		return fetched{gone: true}, nil
+	}
+	if len(f.rows) == 0 {
+		return fetched{unfit: true}, nil
+	}
+	f.Conversation, err = chatfile.FromCopy(whole)
+	f.Texts = texts
 	return f, err
 }
 
