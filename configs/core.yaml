@@ -219,6 +219,7 @@ redis:
 
 # What clients may ask of the node. Rates are of writes a second, 0 for no limit;
 # over one the answer is 429. A client is the subject of its token, a Causeway-Actor, or an address.
+# A burst of 0 means the writes of one second.
 limits:
   node_rate: 0
   node_burst: 0

@@ -185,6 +185,16 @@ func TestAdmissionByDisk(t *testing.T) {
 	}
 }
 
+func TestRateNeedsNoBurst(t *testing.T) {
+	t.Parallel()
+	c := DefaultLimitsConfig()
+	c.ClientRate, c.SpaceRate, c.NodeRate, c.NodeBurst = 50, 0.5, 100, 7
+	q := c.quotas()
+	if err := c.Validate(); err != nil || q[intake.OfClient].Burst != 50 || q[intake.OfSpace].Burst != 1 || q[intake.OfNode].Burst != 7 {
+		t.Errorf("the quotas are %+v, %v; want the bursts 50, 1 and 7", q, err)
+	}
+}
+
 func TestLimitsAreChecked(t *testing.T) {
 	t.Parallel()
 	good := DefaultLimitsConfig()
@@ -193,7 +203,7 @@ func TestLimitsAreChecked(t *testing.T) {
 		t.Error(err)
 	}
 	for _, spoil := range []func(*LimitsConfig){
-		func(c *LimitsConfig) { c.NodeRate = -1 }, func(c *LimitsConfig) { c.SpaceRate = 5 },
+		func(c *LimitsConfig) { c.NodeRate = -1 }, func(c *LimitsConfig) { c.SpaceRate = 2e6 },
 		func(c *LimitsConfig) { c.ClientBurst = -1 }, func(c *LimitsConfig) { c.Writes = 0 },
 		func(c *LimitsConfig) { c.Waiting = -1 }, func(c *LimitsConfig) { c.MaxWait = config.Duration(time.Hour) },
 		func(c *LimitsConfig) { c.Memory = 1 << 20 },

@@ -19,14 +19,14 @@ type LimitsConfig struct {
 	// NodeRate is how many writes a second the node takes, NodeBurst how many at
 	// once after a pause: 500 and 1000 suit a till that also imports.
 	NodeRate  float64 `yaml:"node_rate" help:"maximum writes per second at this node; 0 means no limit"`
-	NodeBurst int     `yaml:"node_burst" help:"writes that the node accepts in one burst"`
+	NodeBurst int     `yaml:"node_burst" help:"writes that the node accepts in one burst; 0 means those of one second"`
 	// SpaceRate and SpaceBurst are the same for each space.
 	SpaceRate  float64 `yaml:"space_rate" help:"maximum writes per second in each space; 0 means no limit"`
-	SpaceBurst int     `yaml:"space_burst" help:"writes that each space accepts in one burst"`
+	SpaceBurst int     `yaml:"space_burst" help:"writes that each space accepts in one burst; 0 means those of one second"`
 	// ClientRate and ClientBurst are the same for each client: whoever writes
 	// under one Causeway-Actor, or from one address without it.
 	ClientRate  float64 `yaml:"client_rate" help:"maximum writes per second from each client; 0 means no limit"`
-	ClientBurst int     `yaml:"client_burst" help:"writes that each client may send in one burst"`
+	ClientBurst int     `yaml:"client_burst" help:"writes that each client may send in one burst; 0 means those of one second"`
 	// CustomerTokens bounds what a customer, whose token may say neither system nor assistant, can cost the operator.
 	CustomerTokens int `yaml:"customer_tokens" help:"model tokens per hour for each customer, whose access token may say neither system nor assistant; 0 means no limit"`
 	// EdgeRate is how many frames and signals a second a core node takes from each edge, and
@@ -74,9 +74,6 @@ func (c LimitsConfig) Validate() error {
 		}
 		if q.burst < 0 || q.burst > 1e6 {
 			bad(q.scope+"_burst", q.burst, "0 to 1000000")
-		}
-		if q.rate > 0 && q.burst == 0 {
-			bad(q.scope+"_burst", q.burst, "at least 1 beside a rate")
 		}
 	}
 	if c.CustomerTokens < 0 {
@@ -130,10 +127,15 @@ func (c LimitsConfig) readCacheIn(limit, machine uint64) int {
 
 func (c LimitsConfig) quotas() intake.Quotas {
 	return intake.Quotas{
-		intake.OfNode:   {Rate: c.NodeRate, Burst: c.NodeBurst},
-		intake.OfSpace:  {Rate: c.SpaceRate, Burst: c.SpaceBurst},
-		intake.OfClient: {Rate: c.ClientRate, Burst: c.ClientBurst},
+		intake.OfNode:   quotaOf(c.NodeRate, c.NodeBurst),
+		intake.OfSpace:  quotaOf(c.SpaceRate, c.SpaceBurst),
+		intake.OfClient: quotaOf(c.ClientRate, c.ClientBurst),
 	}
+}
+
+// quotaOf gives a rate without a burst the writes of one second.
+func quotaOf(rate float64, burst int) intake.Quota {
+	return intake.Quota{Rate: rate, Burst: cmp.Or(burst, int(math.Ceil(rate)))}
 }
 
 func (c LimitsConfig) modelQuotas() intake.Quotas {
