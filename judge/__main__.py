@@ -16,6 +16,7 @@ from judge.checks import examine
 from judge.checks.verdict import CHECKS
 from judge.cluster import OPTIONS, Cluster
 from judge.faults import AT_CORES, AT_EDGES, BETWEEN_REGIONS, OF_A_REGION
+from judge.panics import exit_after
 from judge.play import Plan, Play
 from judge.summary import summary
 from judge.system import NoVerdictError
@@ -130,4 +131,4 @@ def exit_code(work: Callable[[argparse.Namespace], int], args: argparse.Namespac
 
 
 if __name__ == "__main__":
-    sys.exit(exit_code(run, arguments()))
+    exit_after(lambda: exit_code(run, arguments()))

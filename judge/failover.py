@@ -15,6 +15,7 @@ from judge import network
 from judge.__main__ import NO_VERDICT, STOPS, positive, some_of
 from judge.api import Caller
 from judge.cluster import OPTIONS, Cluster, Node
+from judge.panics import exit_after
 from judge.system import NoVerdictError, until
 
 SESSIONS = "/v1/spaces/default/sessions"
@@ -224,4 +225,4 @@ def main() -> int:
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    exit_after(main)

@@ -19,6 +19,7 @@ from typing import Any
 from judge.crowd.model import QUESTION, chunk
 from judge.links import Line, Shape, wait
 from judge.network import CLONE_NEWNET, Network, check_machine
+from judge.panics import PANIC_FILE, exit_after
 from judge.system import PATIENCE, TIED, NoVerdictError, run
 
 API, MODEL_PORT = "127.0.0.1:7101", 8443
@@ -101,6 +102,7 @@ class Shop:
         flags = ["--name", "shop", "--core", "", "--api", API, "--log", "error", "--data", str(folder / "data")]
         command = [*TIED, self.binary, "edge", "--config", str(config), *flags]
         environment = {"PATH": os.environ["PATH"], "SSL_CERT_FILE": str(self.certificate)}
+        environment[PANIC_FILE] = os.environ[PANIC_FILE]
         with contextlib.ExitStack() as stack:
             process = stack.enter_context(subprocess.Popen(command, stdout=subprocess.DEVNULL, env=environment))
             stack.callback(process.kill)
@@ -193,4 +195,4 @@ def main() -> None:
 
 
 if __name__ == "__main__":
-    main()
+    exit_after(main)

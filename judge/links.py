@@ -21,6 +21,7 @@ from typing import Any
 
 from judge.delay import Delay
 from judge.network import CLONE_NEWNET, Network, check_machine
+from judge.panics import exit_after
 from judge.system import TIED, NoVerdictError, run, until
 
 FILE_BYTES, API, WEB, SESSIONS = 3_000_000, 7101, 8080, "/v1/spaces/shop/sessions"
@@ -218,4 +219,4 @@ def main() -> None:
 
 
 if __name__ == "__main__":
-    main()
+    exit_after(main)

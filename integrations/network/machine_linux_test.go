@@ -20,6 +20,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/testing/need"
 	"github.com/causeway-sync/causeway/internal/testing/nodetest"
+	"github.com/causeway-sync/causeway/internal/testing/panicfile"
 	"github.com/causeway-sync/causeway/internal/tool/launch"
 )
 
@@ -83,10 +84,11 @@ func (m *machine) write(name, text string) (path string) {
 	return path
 }
 
-// command prepares a program, which gets no environment but env and PATH.
+// command prepares a program, which gets no environment but env, PATH and the file for its panics.
 func (m *machine) command(env []string, args ...string) *exec.Cmd {
 	c := exec.Command(args[0], args[1:]...)
 	c.Dir, c.Env = m.dir, append([]string{"PATH=" + os.Getenv("PATH")}, env...)
+	c.Env = append(c.Env, panicfile.Variable+"="+os.Getenv(panicfile.Variable))
 	c.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	return c
 }

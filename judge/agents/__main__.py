@@ -16,6 +16,7 @@ from judge.agents.laws import Verdict, state_of
 from judge.agents.plan import BATCH, draw
 from judge.agents.workers import ROOT
 from judge.pairs.network import PORTS
+from judge.panics import exit_after
 from judge.system import NoVerdictError
 
 
@@ -99,4 +100,4 @@ def main() -> int:
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    exit_after(main)

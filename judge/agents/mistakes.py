@@ -16,6 +16,7 @@ from typing import NamedTuple
 from judge.agents.batch import Stage
 from judge.agents.laws import Law
 from judge.agents.plan import LIMIT, ROUNDS, Plan, Weather, draw
+from judge.panics import exit_after
 from judge.system import NoVerdictError
 
 TRIES = 4  # programs for each fault
@@ -115,4 +116,4 @@ def main() -> int:
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    exit_after(main)

@@ -18,6 +18,7 @@ from judge.backups.hotkey import hot_key
 from judge.backups.record import Record
 from judge.backups.sites import Sites
 from judge.pairs.network import PORTS
+from judge.panics import exit_after
 from judge.system import NoVerdictError
 
 SHOWN = 5  # violations of each check
@@ -70,4 +71,4 @@ def main() -> int:
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    exit_after(main)

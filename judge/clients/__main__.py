@@ -3,7 +3,6 @@
 import argparse
 import os
 import shutil
-import sys
 import tempfile
 import time
 from contextlib import closing
@@ -12,6 +11,7 @@ from pathlib import Path
 from judge.clients import firewall, table, workers
 from judge.clients.nodes import Cluster
 from judge.clients.program import KINDS, Drivers, ViolationError
+from judge.panics import exit_after
 from judge.system import NoVerdictError
 
 
@@ -65,4 +65,4 @@ def main() -> int:
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    exit_after(main)

@@ -11,6 +11,7 @@ from pathlib import Path
 
 from judge.clients.nodes import Cluster
 from judge.crowd import outage, overload
+from judge.panics import exit_after
 
 TRIALS = {"outage": outage.trial, "overload": overload.trial}
 
@@ -32,4 +33,4 @@ def main() -> None:
 
 
 if __name__ == "__main__":
-    main()
+    exit_after(main)

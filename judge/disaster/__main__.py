@@ -2,7 +2,6 @@
 
 import argparse
 import shutil
-import sys
 import tempfile
 from pathlib import Path
 
@@ -10,6 +9,7 @@ from judge import network
 from judge.__main__ import FAILED, PASSED, exit_code, positive, some_of
 from judge.cluster import Cluster
 from judge.disaster.course import Disaster, StuckError
+from judge.panics import exit_after
 
 
 def arguments() -> argparse.Namespace:
@@ -48,4 +48,4 @@ def run(args: argparse.Namespace) -> int:
 
 
 if __name__ == "__main__":
-    sys.exit(exit_code(run, arguments()))
+    exit_after(lambda: exit_code(run, arguments()))

@@ -23,6 +23,7 @@ from judge.pairs.network import PORTS
 from judge.pairs.script import Script
 from judge.pairs.setups import SETUPS, named
 from judge.pairs.shrinking import Finding
+from judge.panics import exit_after
 from judge.system import NoVerdictError
 
 
@@ -176,4 +177,4 @@ def main() -> int:
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    exit_after(main)

@@ -15,6 +15,7 @@ from judge.pairs.batch import start
 from judge.pairs.clients import SPACE, Reply
 from judge.pairs.cluster import Cluster, Node
 from judge.pairs.network import PORTS
+from judge.panics import exit_after
 from judge.planting import build_mistaken
 from judge.system import NoVerdictError, until
 
@@ -130,4 +131,4 @@ def main() -> int:
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    exit_after(main)

@@ -26,6 +26,7 @@ from judge.pairs.reads import REDIS_READ, read
 from judge.pairs.reasons import Entry, intended
 from judge.pairs.script import ROUNDS, Script
 from judge.pairs.step import Step
+from judge.panics import exit_after
 from judge.system import NoVerdictError
 
 BOXES = ["chat"] * 16 + ["chain"] * 3 + list(REDIS_READ)
@@ -209,4 +210,4 @@ def main() -> int:
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    exit_after(main)

@@ -13,6 +13,7 @@ from judge.pairs.aimed import parse, run_aimed, written
 from judge.pairs.network import PORTS
 from judge.pairs.script import Script
 from judge.pairs.setups import named
+from judge.panics import exit_after
 from judge.system import TIED, NoVerdictError
 
 SCRIPTS = 80  # in the batch of a seed that names no number
@@ -110,4 +111,4 @@ def main() -> int:
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    exit_after(main)

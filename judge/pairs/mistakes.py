@@ -16,6 +16,7 @@ from judge.pairs.excuses import KNOWN_ISSUES, KNOWN_ISSUES_PAGE, Excuse
 from judge.pairs.network import PORTS
 from judge.pairs.script import Script
 from judge.pairs.spoiling import Spoil, Spoiled, add_expiry, hide, show, swap
+from judge.panics import exit_after
 from judge.planting import build_mistaken
 from judge.system import NoVerdictError
 
@@ -198,4 +199,4 @@ def main() -> int:
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    exit_after(main)

@@ -14,6 +14,7 @@ from pathlib import Path
 from judge.pairs.excuses import laws_and_excuses
 from judge.pairs.network import PORTS
 from judge.pairs.setups import COMBINATIONS, SETUPS
+from judge.panics import exit_after
 from judge.system import TIED
 
 ROW = "{:<32} {:>14} {:>10} {:>8} {:>8}  {}"
@@ -66,4 +67,4 @@ def main() -> int:
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    exit_after(main)

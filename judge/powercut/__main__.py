@@ -14,6 +14,7 @@ from concurrent.futures import FIRST_COMPLETED, Executor, Future, ProcessPoolExe
 from pathlib import Path
 from typing import Any
 
+from judge.panics import exit_after
 from judge.powercut.life import Life
 from judge.powercut.namespaces import check_prerequisites, isolate_worker, scratch
 from judge.powercut.scenarios import PHASES, SCENARIOS, share
@@ -128,4 +129,4 @@ def main() -> int:
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    exit_after(main)

@@ -12,6 +12,7 @@ from typing import NamedTuple
 
 from judge.pairs.cluster import Cluster
 from judge.pairs.network import PORTS
+from judge.panics import exit_after
 from judge.planting import build_mistaken
 from judge.restores.course import Course, ViolationError
 from judge.system import PATIENCE, NoVerdictError
@@ -85,4 +86,4 @@ def main() -> int:
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    exit_after(main)

@@ -56,7 +56,10 @@ class Machine:
             try:
                 yield self
             finally:
-                (self.directory / "journal.log").write_text(self.attempt("sudo journalctl").stdout)
+                journal = self.attempt("sudo journalctl").stdout
+                (self.directory / "journal.log").write_text(journal)
+            if "panic in a request" in journal:  # systemd gives a node no variable of the judge
+                raise FaultError(f"a node of {self.name} has survived a panic")
 
     def boot(self) -> None:
         script = """

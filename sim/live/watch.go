@@ -148,7 +148,7 @@ var logFacts = map[string]string{
 }
 
 // crashes are what no node may ever write.
-var crashes = []string{"DATA RACE", "panic:", "fatal error:"}
+var crashes = []string{"DATA RACE", "panic:", "panic in a request", "fatal error:"}
 
 // readLog counts what the machines of a node noticed, and reports what no node
 // may write.

@@ -2,11 +2,13 @@ package openaiapi_test
 
 import (
 	"fmt"
+	"net/http"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/api/openaiapi"
+	"github.com/causeway-sync/causeway/internal/run/process"
 )
 
 func TestForksStayApart(t *testing.T) {
@@ -113,7 +115,9 @@ func TestAnySessionIsAConversation(t *testing.T) {
 }
 
 func TestPanicFailsOnlyItsResponse(t *testing.T) {
-	f := newFixture(t)
+	t.Setenv(process.PanicFileVariable, "") // this panic must not fail the run
+	f := &fixture{t: t, asked: make(chan string, 100)}
+	f.open(http.HandlerFunc(f.model), 300)
 	in := object{"conversation": f.conversation()}
 	f.node.panics.Store(true)
 	f.ask("one", in).is(500, "!goroutine")

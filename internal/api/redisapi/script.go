@@ -5,12 +5,14 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"runtime/debug"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/api/luascript"
 	"github.com/causeway-sync/causeway/internal/refusal"
+	"github.com/causeway-sync/causeway/internal/run/process"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
 )
@@ -121,8 +123,14 @@ func (h *scriptHost) Log(text string) {
 }
 
 // Call implements [luascript.Host].
-func (h *scriptHost) Call(args [][]byte) (any, error) {
+func (h *scriptHost) Call(args [][]byte) (_ any, err error) {
 	t := h.t
+	defer func() { // the interpreter would take a panic for an error of the script, which nobody logs and pcall catches
+		if fault := recover(); fault != nil {
+			process.LogPanic(t.scripts.conn.server.Log, fmt.Sprint(fault), string(debug.Stack()))
+			err = errors.New("panic: the node's log has the stack")
+		}
+	}()
 	if t.visits > MaxVisits {
 		return nil, errVisits
 	}

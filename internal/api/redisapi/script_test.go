@@ -21,6 +21,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/completeness"
 	"github.com/causeway-sync/causeway/internal/sync/writes"
+	"github.com/causeway-sync/causeway/internal/testing/panicfile"
 )
 
 func script(source string) []string { return []string{"EVAL", source, "0"} }
@@ -233,4 +234,28 @@ func TestOneCommandCannotOverrunAScript(t *testing.T) {
 			t.Errorf("the list has %v elements", got)
 		}
 	})
+}
+
+// faulty is a store whose transactions panic at each write.
+type faulty struct{ Store }
+
+type faultyWriting struct{ writes.Writing }
+
+func (f faulty) Together(ctx context.Context, space, actor string, do func(writes.Writing) error) error {
+	return f.Store.Together(ctx, space, actor, func(w writes.Writing) error { return do(faultyWriting{w}) })
+}
+
+func (faultyWriting) Write(session.Command) (writes.Answer, error) { panic("a fault") }
+
+// The interpreter must not turn a fault of the node into an error that a script can catch.
+func TestPanicInAScriptIsReported(t *testing.T) {
+	err := panicfile.Watch(func(path string) error {
+		t.Setenv(panicfile.Variable, path)
+		run(t, &Server{scriptTime: time.Hour, Store: faulty{newMemory(t)}})("all").begins(
+			script("pcall(redis.call, 'rpush', 'list', 'x') return 1"), "-ERR", "EXISTS list", ":0")
+		return nil
+	})
+	if err == nil || !strings.Contains(err.Error(), "faultyWriting.Write") {
+		t.Errorf("the report of the panic is %v, want its stack", err)
+	}
 }

@@ -39,7 +39,7 @@ func serve(t *testing.T, http2 bool) (*httptest.Server, lines) {
 }
 
 func TestPanicOfAHandlerIsAnError(t *testing.T) {
-	t.Parallel()
+	t.Setenv(process.PanicFileVariable, "") // these panics must not fail the run
 	for _, http2 := range []bool{false, true} {
 		srv, logged := serve(t, http2)
 		for _, c := range []struct{ path, want string }{{"/abort", ""}, {"/text", "[withheld]"}, {"/index", "index out of range"}} {

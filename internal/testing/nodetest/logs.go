@@ -22,7 +22,7 @@ var logDirs sync.Map
 
 var (
 	unfitForNames = regexp.MustCompile(`[^\w-]+`)
-	crashReport   = regexp.MustCompile(`DATA RACE|panic:|panic in a request|fatal error:`)
+	crashReport   = regexp.MustCompile(`DATA RACE|panic:|panic in a request|panic serving|fatal error:`)
 )
 
 // Level returns the level at which nodes log: that of CAUSEWAY_LOG, or "info".

@@ -25,7 +25,8 @@ func TestOnlyFailedTestsKeepLogs(t *testing.T) {
 	for _, c := range []struct {
 		line         string
 		failed, kept bool
-	}{{"all is well", false, false}, {"no quorum", true, true}, {"fatal error: out of memory", false, true}} {
+	}{{"all is well", false, false}, {"no quorum", true, true}, {"fatal error: out of memory", false, true},
+		{"panic in a request; please report this fault", false, true}} {
 		o, dir := &observed{failed: c.failed}, ""
 		t.Run(c.line, func(t *testing.T) {
 			o.TB = t

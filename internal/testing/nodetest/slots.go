@@ -12,6 +12,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/causeway-sync/causeway/internal/testing/panicfile"
 )
 
 const (
@@ -48,12 +50,22 @@ func WaiveSlot(t testing.TB) {
 //
 // Such tests mostly wait for elections and timers. With Go's default of one test for each core, a package would take
 // several times as long. So Main runs as many tests at once as there are slots, unless `go test -parallel` is given.
+//
+// The package fails if a node has survived a panic, also one whose log no test has kept.
 func Main(m *testing.M) {
-	if err := flag.Set("test.parallel", fmt.Sprint(machineSlots.count)); err != nil {
+	status := 0
+	err := panicfile.Watch(func(path string) error {
+		err := errors.Join(flag.Set("test.parallel", fmt.Sprint(machineSlots.count)), os.Setenv(panicfile.Variable, path))
+		if err == nil {
+			status = m.Run() // it parses the command line, whose flags win
+		}
+		return err
+	})
+	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
-		os.Exit(1)
+		status = 1
 	}
-	os.Exit(m.Run()) // it parses the command line, whose flags win
+	os.Exit(status)
 }
 
 // slots are lock files. The system frees the slots of a process that is killed.

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/testing/need"
+	"github.com/causeway-sync/causeway/internal/testing/panicfile"
 )
 
 func main() {
@@ -91,9 +92,18 @@ func runPass(p pass, r *report) error {
 		r.omit(p.name, p.omitted)
 		return nil
 	}
+	if err := panicfile.Watch(func(path string) error { return runCommand(p, r, path) }); err != nil {
+		return fmt.Errorf("the pass %q failed: %w", p.name, err)
+	}
+	return nil
+}
+
+// runCommand runs the tests of a pass. Their nodes report panics to the file at panicPath.
+func runCommand(p pass, r *report, panicPath string) error {
 	args := p.command()
 	cmd := exec.Command(args[0], args[1:]...)
 	cmd.Dir, cmd.Env, cmd.Stderr = p.dir, append(os.Environ(), p.env...), os.Stderr
+	cmd.Env = append(cmd.Env, panicfile.Variable+"="+panicPath)
 	events, err := cmd.StdoutPipe()
 	if err != nil {
 		return err
@@ -105,8 +115,5 @@ func runPass(p pass, r *report) error {
 	if cmd.ProcessState != nil {
 		r.addProcessorTime(cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime())
 	}
-	if err != nil {
-		return fmt.Errorf("the pass %q failed: %w", p.name, err)
-	}
-	return nil
+	return err
 }

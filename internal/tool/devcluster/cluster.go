@@ -16,6 +16,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
+	"github.com/causeway-sync/causeway/internal/run/process"
 	"github.com/causeway-sync/causeway/internal/tool/launch/ports"
 )
 
@@ -89,7 +90,7 @@ func run(ctx context.Context, o Options, announce func(Started) error) (err erro
 		o.Log.Debug("nodes stopped before they were ready", "error", cl.closeParts()) // these errors only follow from err
 		return errors.Join(err, control.Close())
 	}
-	srv := &http.Server{Handler: cl.controlHandler(), ReadHeaderTimeout: 5 * time.Second}
+	srv := &http.Server{Handler: cl.controlHandler(), ReadHeaderTimeout: 5 * time.Second, ErrorLog: process.ServerLog(o.Log)}
 	cl.parts = append(cl.parts, lifecycle.Part{Name: "control",
 		Run: func(ctx context.Context) error { return front.Serve(ctx, srv, control) }})
 	return lifecycle.Run(ctx, cl.parts...)
