@@ -5,13 +5,13 @@ import (
 	"crypto/rand"
 	"errors"
 	"log/slog"
-	"net"
 	"net/http"
 	"path/filepath"
 
 	"github.com/causeway-sync/causeway/client"
 	"github.com/causeway-sync/causeway/edge"
 	"github.com/causeway-sync/causeway/internal/api/httpapi"
+	"github.com/causeway-sync/causeway/internal/network"
 	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/store/inventory"
@@ -37,7 +37,7 @@ func (c *Chain) Serve(ctx context.Context, dir string) (api *client.Client, stop
 	if err != nil {
 		return nil, nil, err
 	}
-	listener, err := new(net.ListenConfig).Listen(ctx, "tcp", "127.0.0.1:0")
+	listener, err := network.Listen(ctx, "127.0.0.1:0")
 	if err != nil {
 		return nil, nil, errors.Join(err, n.Close())
 	}
