@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/enginetest"
 	"github.com/causeway-sync/causeway/internal/session/merge"
@@ -178,9 +177,6 @@ func (w *world) checkCopy() {
 	if !isVisible || w.plan.has("forge-put", "forge-old", "forge-claim") {
 		return
 	}
-	if w.hasEqualStamps() && n.head().Listing.HasSaw && w.avoidsKnownFaults { // see testdata/known/copy-swaps-a-tie.txt
-		return
-	}
 	editsMetadata := slices.ContainsFunc(w.ops, func(op session.Op) bool {
 		x, _ := op.Body.(session.Edit)
 		return len(x.Metadata) > 0
@@ -205,19 +201,6 @@ func (w *world) checkCopy() {
 	if got, want := contents(imported), contents(n.Replica); !slices.Equal(got, want) {
 		w.Fatalf("the copy shows\n%v\nwant\n%v", got, want)
 	}
-}
-
-// hasEqualStamps reports whether two messages were written in the same instant.
-func (w *world) hasEqualStamps() bool {
-	var stamps []clocksync.Stamp
-	for _, op := range w.ops {
-		if _, puts := op.Body.(session.Put); puts {
-			stamps = append(stamps, op.Stamp)
-		}
-	}
-	slices.SortFunc(stamps, clocksync.Stamp.Compare)
-	count := len(stamps)
-	return len(slices.CompactFunc(stamps, func(a, b clocksync.Stamp) bool { return a.Compare(b) == 0 })) < count
 }
 
 // checkUpgrades stores the session as earlier releases did, and runs the migrations of those forms.

@@ -34,6 +34,12 @@ func CopyOf(r session.Reader, space, sessionID, after string, limit int) (sessio
 		return session.Copy{}, err
 	}
 	c := copying{Reading: views.Read(r, space, sessionID, m), forks: map[uint64]concurrency{}, intact: map[string]bool{}}
+	if c.ranked, err = c.ranks(); err != nil {
+		return session.Copy{}, err
+	}
+	if c.ties, err = c.swappedTies(); err != nil {
+		return session.Copy{}, err
+	}
 	var part session.Copy
 	if after == "" {
 		if part.Session, err = c.head(); err != nil {
@@ -45,9 +51,6 @@ func CopyOf(r session.Reader, space, sessionID, after string, limit int) (sessio
 	}
 	slot, err := c.Marked(after)
 	if err != nil {
-		return session.Copy{}, err
-	}
-	if c.ranked, err = c.ranks(); err != nil {
 		return session.Copy{}, err
 	}
 	// Use the tree order. In the usual order a tool result may precede its parent.
@@ -81,6 +84,7 @@ type copying struct {
 	said   map[vclock.Dot]*saying
 	forks  map[uint64]concurrency     // by slot
 	ranked map[uint64]clocksync.Stamp // see [copying.ranks]
+	ties   []tie                      // see [copying.swappedTies]
 	intact map[string]bool            // by idempotency key; see [copying.isKeyIntact]
 
 	positions *conflict.Positions    // see [copying.listed]
@@ -111,7 +115,7 @@ func (c *copying) head() (*session.CopiedSession, error) {
 		return nil, err
 	}
 	return &session.CopiedSession{
-		ID: c.Session, Said: session.SaidBy(&op), CopiedOpening: opening, State: doc.State, Context: doc.Context,
+		ID: c.Session, Said: session.SaidBy(c.untied(&op)), CopiedOpening: opening, State: doc.State, Context: doc.Context,
 		UpdatedAt: doc.UpdatedAt, Texts: doc.Texts, RemovedLabels: removed,
 	}, nil
 }
@@ -144,7 +148,8 @@ func (c *copying) message(msg session.Message) (session.CopiedMessage, error) {
 	if err != nil {
 		return copied, err
 	}
-	if epoch := copied.Record.Epoch; c.Head.HasRemovals() && msg.Role != session.RoleUser && !msg.Overtaken && epoch != nil && *epoch < c.Head.Owner.Epoch {
+	reordered := c.Head.HasRemovals() || len(c.ties) > 0
+	if epoch := copied.Record.Epoch; reordered && msg.Role != session.RoleUser && !msg.Overtaken && epoch != nil && *epoch < c.Head.Owner.Epoch {
 		*epoch = 0 // in an import, the next epoch may begin with another message
 	}
 	if put, _ := op.Body.(session.Put); put.CallOf != "" && c.Head.HasRemovals() {
@@ -176,7 +181,7 @@ func (c *copying) message(msg session.Message) (session.CopiedMessage, error) {
 
 func (c *copying) copied(op *session.Op, msg session.Message) (session.CopiedMessage, error) {
 	put, _ := op.Body.(session.Put)
-	rec := session.MessageRecord{Said: session.SaidBy(op)}
+	rec := session.MessageRecord{Said: session.SaidBy(c.untied(op))}
 	rec.Op = ""
 	if put.ID == "" && op.Key != "" {
 		request, err := c.requestDigest(op)
@@ -271,6 +276,7 @@ func (c *copying) of(dot vclock.Dot) (*saying, error) {
 	if err != nil {
 		return nil, err
 	}
+	op = *c.untied(&op)
 	s := &saying{op: op, change: session.CopiedChange{Said: session.SaidBy(&op)}}
 	c.said[dot] = s
 	return s, nil

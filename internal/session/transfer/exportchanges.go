@@ -198,6 +198,7 @@ func (c *copying) puts() error {
 			if err != nil {
 				return err
 			}
+			op = *c.untied(&op)
 			change := session.CopiedChange{Said: session.SaidBy(&op), Again: &copied}
 			alike := slices.ContainsFunc(told, func(before session.Op) bool { return putBy(&change, &before, e.Redacted) })
 			told = append(told, op)
