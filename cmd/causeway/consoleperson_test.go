@@ -121,7 +121,7 @@ func (s *personStory) export() {
 	s.seesNo("Erase")
 	s.Eval(`window.saved = {}; HTMLAnchorElement.prototype.click = function () { saved[this.download] = window.blob };
 		URL.createObjectURL = (blob) => (window.blob = blob, "blob:x"); 0`)
-	for button, want := range map[string][2]string{"Export": {"export.jsonl", `"space":"returns"`}, "Export as CSV": {"export.csv", "returns,eve-3"}} {
+	for button, want := range map[string][2]string{"Export": {"export.jsonl", `"space":"returns"`}, "Export as CSV": {"export.csv", `"returns","eve-3"`}} {
 		s.acts(button)
 		s.Until(fmt.Sprintf("saved[%q]", want[0]))
 		got := s.Eval(fmt.Sprintf("saved[%q].text()", want[0]))
