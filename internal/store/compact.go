@@ -61,9 +61,6 @@ const unexaminedMax = 256
 func (s *Store) CompactionBehind() (behind bool, err error) {
 	err = s.view(func(r reader) error {
 		db := r.snap.base.db
-		if db.Check().Pending() {
-			return nil
-		}
 		if behind = db.Version() > db.Examined()+unexaminedMax; behind || db.Examined() > 0 {
 			return nil
 		}
@@ -90,8 +87,7 @@ type compaction struct {
 }
 
 func (c *compaction) run(ctx context.Context) error {
-	c.db.Check().Hurry()
-	if err := cmp.Or(c.db.Check().Await(ctx), c.store.turnJournal(ctx, false)); err != nil {
+	if err := c.store.turnJournal(ctx, false); err != nil {
 		return err
 	}
 	version := c.db.Version()

@@ -13,6 +13,7 @@ import (
 	badger "github.com/dgraph-io/badger/v4"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/store/badgerdb"
 	"github.com/causeway-sync/causeway/internal/store/kv"
 )
 
@@ -104,13 +105,20 @@ func (c *copying) read() (writes []kv.Write, damaged, next []byte, err error) {
 	r := reader{store: s, snap: &snapshot{base: s.db().newBase(), refs: 1}}
 	r.snap.base.refs = 1
 	defer s.drop(r.snap)
-	at, err := r.cursor(nil, c.next, false)
+	next = c.next
+	at, err := r.cursor(nil, next, false)
+	if errors.Is(err, badgerdb.ErrReadAgain) {
+		return nil, nil, next, nil
+	}
 	if err != nil {
 		return nil, nil, nil, err
 	}
 	defer at.close()
 	for size := 0; size < copyBytes; {
 		e, _, err := at.next()
+		if errors.Is(err, badgerdb.ErrReadAgain) {
+			break
+		}
 		if e.Key == nil {
 			return writes, nil, nil, err
 		}

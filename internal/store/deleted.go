@@ -12,9 +12,6 @@ import (
 // RenewTombstones writes a new tombstone for each deleted record whose old value Badger still has. The first release
 // collected the value log without the workaround in badgerdb, so such a record could still come back. It needs [Store.Run].
 func (s *Store) RenewTombstones(ctx context.Context) error {
-	if err := s.db().Check().Await(ctx); err != nil {
-		return fmt.Errorf("renew tombstones: %w", err)
-	}
 	for from := []byte{}; from != nil; {
 		var keys [][]byte
 		err := s.view(func(r reader) (err error) { // keeps the database open

@@ -11,17 +11,14 @@
 //     beside Badger (the high-water file) remembers how far commits have come.
 //   - A directory that was copied or restored says so ([Store.Identity]).
 //   - Damage that Badger would skip, truncate or die of is looked for before
-//     Badger is started. [Open] then returns a [*disk.DamageError]. The blocks of a
-//     large store's tables are verified later, but before they are relied on.
+//     Badger is started. [Open] then returns a [*disk.DamageError].
+//   - Damage never passes for absence. The bytes of a table are verified whenever a read or a merge relies on them, and
+//     are repaired in place. If that is impossible, the store fails with a [*disk.DamageError].
 //   - A deleted record stays deleted, although Badger's collector can bring it back.
 //   - After [Store.Compact], no file holds the selected records that were deleted or replaced before.
 //   - Values of the value log are compressed before they get their envelope. The journal has them as they are.
 //   - With [Options.Keys], values are encrypted in Badger and in the journal. Keys are not, in Badger.
 //   - After a failed fsync nothing is written any more ([ErrFailed]).
-//
-// HAZARD: tables are verified once after the store is opened, and before it is rewritten.
-// If the disk changes a table after that, Badger takes the keys of
-// the damaged block for absent until they are verified again.
 //
 // Group commit: all waiting writes go into one transaction. The committer lingers at most twice as long as the last
 // commit took for the writers that it has just answered, and is woken for several of them at a time. While a group is

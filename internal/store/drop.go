@@ -87,6 +87,9 @@ func (s *Store) writeAside(entries []*badger.Entry) error {
 		return err
 	}
 	err := s.db().Update(func(txn *badger.Txn) error {
+		if err := s.db().Check().VerifyKey(commitKey, txn.ReadTs()); err != nil {
+			return err
+		}
 		item, err := txn.Get(commitKey)
 		if err != nil {
 			return err

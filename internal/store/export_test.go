@@ -56,19 +56,16 @@ func (s *Store) BreakHighwater() { _ = s.high.file.Close() }
 
 // Flatten has Badger compact all its tables into one level, as it does piece by piece in the background.
 func (s *Store) Flatten() error {
-	if err := s.AwaitCheck(context.Background()); err != nil {
-		return err
-	}
 	return s.db().Flatten(1)
 }
 
-// AwaitCheck waits until the background check of the tables has ended.
-func (s *Store) AwaitCheck(ctx context.Context) error { return s.db().Check().Await(ctx) }
+// AwaitCheck waits for the first round of the patrol of the tables.
+func (s *Store) AwaitCheck(ctx context.Context) error { return s.db().Check().AwaitPatrol(ctx) }
 
 // AwaitFlush waits until Badger has the last full memtable.
 func (s *Store) AwaitFlush() { s.awaitFlush() }
 
-// WithCheckPause sets the pause of the background check of the tables. With an hour it does nothing unless it must hurry.
+// WithCheckPause sets the pause of the patrol of the tables. With an hour it does nothing.
 func (o Options) WithCheckPause(pause time.Duration) Options {
 	return o.WithCheckPauseUntil(pause, nil)
 }

@@ -43,7 +43,9 @@ func (s *Store) Fill() (*Filler, error) {
 		return nil, errUsed
 	}
 	s.retire() // Badger begins anew
-	s.db().BeginFill()
+	if err := s.db().BeginFill(); err != nil {
+		return nil, fmt.Errorf("fill store: %w", err)
+	}
 	f := &Filler{store: s, writer: s.db().NewStreamWriter(), part: z.NewBuffer(fillBytes, "fill")}
 	s.filling = f.writer
 	if err := f.writer.Prepare(); err != nil {
@@ -117,7 +119,9 @@ func (f *Filler) End() error {
 	}
 	f.store.filling = nil
 	f.store.cache = readcache.New(f.store.opt.Profile.writeCacheBytes()) // no commit has told it of the records
-	f.store.db().EndFill()
+	if err := f.store.db().EndFill(); err != nil {
+		return fmt.Errorf("fill store: %w", err)
+	}
 	f.store.show(func(*snapshot) *snapshot {
 		return &snapshot{base: f.store.db().newBase(), tables: []*memtable{f.store.active}}
 	})

@@ -124,7 +124,7 @@ func (r reader) Get(key []byte) ([]byte, error) {
 	if w, found := r.recent(key); found {
 		return owned(w), nil
 	}
-	err := r.snap.base.db.Check().Cover(key, key)
+	err := r.snap.base.db.Check().VerifyKey(key, r.snap.base.txn.ReadTs())
 	if err != nil {
 		return nil, err
 	}
@@ -143,10 +143,7 @@ func (r reader) Get(key []byte) ([]byte, error) {
 			return owned(w), nil
 		}
 	}
-	if err == nil {
-		return value, nil
-	}
-	return nil, r.snap.base.db.Check().Explain(err)
+	return value, err
 }
 
 func (r reader) get(key []byte) (value []byte, err error) {
@@ -186,41 +183,61 @@ func (r reader) pending(kept *memtable, prefix, from []byte, reverse bool) pendi
 // Scan is described at [session.Reader].
 func (r reader) Scan(prefix, from []byte, reverse bool) iter.Seq2[session.Entry, error] {
 	return func(yield func(session.Entry, error) bool) {
-		c, err := r.cursor(prefix, from, reverse)
+		var last []byte // the key that was yielded last; a new pass begins with it
+		each := func(e session.Entry) bool {
+			if bytes.Equal(e.Key, last) {
+				return true
+			}
+			last = append(last[:0], e.Key...)
+			return yield(e, nil)
+		}
+		err := r.scanPass(prefix, from, reverse, each)
+		for errors.Is(err, badgerdb.ErrReadAgain) {
+			start := from
+			if last != nil {
+				start = bytes.Clone(last)
+			}
+			err = r.scanPass(prefix, start, reverse, each)
+		}
 		if err != nil {
 			yield(session.Entry{}, err)
-			return
 		}
-		defer c.close()
-		kept, err := r.snap.base.dropped()
-		if err != nil {
-			yield(session.Entry{}, err)
-			return
+	}
+}
+
+// scanPass scans with one iterator of Badger's, until each returns false.
+func (r reader) scanPass(prefix, from []byte, reverse bool, each func(session.Entry) bool) error {
+	c, err := r.cursor(prefix, from, reverse)
+	if err != nil {
+		return err
+	}
+	defer c.close()
+	kept, err := r.snap.base.dropped()
+	if err != nil {
+		return err
+	}
+	over := kv.NewOverlay(r.pending(kept, prefix, from, reverse), reverse, func(e session.Entry, _ error) bool { // memory has no errors
+		e.Value = append(make([]byte, 0, len(e.Value)), e.Value...)
+		return each(e)
+	})
+	for {
+		e, ok, err := c.next()
+		if !ok && err == nil {
+			over.Rest()
+			return nil
 		}
-		over := kv.NewOverlay(r.pending(kept, prefix, from, reverse), reverse, func(e session.Entry, err error) bool {
-			e.Value = append(make([]byte, 0, len(e.Value)), e.Value...)
-			return yield(e, err)
-		})
-		for {
-			e, ok, err := c.next()
-			if !ok && err == nil {
-				over.Rest()
-				return
-			}
-			covered, more := false, true
-			if e.Key != nil {
-				covered, more = over.Before(e.Key)
-			}
-			switch {
-			case !more:
-				return
-			case covered: // also a damaged record that was written again
-			case err != nil:
-				yield(session.Entry{}, err)
-				return
-			case !yield(e, nil):
-				return
-			}
+		covered, more := false, true
+		if e.Key != nil {
+			covered, more = over.Before(e.Key)
+		}
+		switch {
+		case !more:
+			return nil
+		case covered: // also a damaged record that was written again
+		case err != nil:
+			return err
+		case !each(e):
+			return nil
 		}
 	}
 }
@@ -234,75 +251,56 @@ type cursor struct {
 	start   []byte
 	prefix  []byte
 	reverse bool
-	check   *badgerdb.TableCheck
+	check   *badgerdb.ScanCheck
 	codec   *codec
-	at      []byte // the key up to which check has covered the scan
 }
 
-func (r reader) cursor(prefix, from []byte, reverse bool) (*cursor, error) {
-	c, err := r.iterate(prefix, from, reverse)
-	if err != nil {
-		return nil, r.snap.base.db.Check().Explain(err)
-	}
-	c.reverse, c.check, c.at, c.codec = reverse, r.snap.base.db.Check(), c.start, &r.store.codec
-	return c, nil
-}
-
-func (r reader) iterate(prefix, from []byte, reverse bool) (c *cursor, err error) {
+func (r reader) cursor(prefix, from []byte, reverse bool) (c *cursor, err error) {
 	defer func() { err = caught(recover(), prefix, err) }()
 	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
 	r.store.counters.lookups.Add(1)
-	start := from
-	if !reverse {
-		if string(from) < string(prefix) {
-			start = prefix
+	c = &cursor{start: from, prefix: prefix, reverse: reverse, codec: &r.store.codec}
+	o := badger.IteratorOptions{Prefix: prefix}
+	switch {
+	case reverse:
+		o = badger.IteratorOptions{Reverse: true} // without Prefix: Badger's iterator would end at once on a start behind it
+		if from == nil || string(from) > string(prefix) && !bytes.HasPrefix(from, prefix) {
+			c.start = badgerdb.After(prefix) // itself is stepped over in step
 		}
-		o := badger.IteratorOptions{Prefix: prefix}
-		return &cursor{it: r.snap.base.txn.NewIterator(o), start: start, prefix: prefix}, nil
+	case string(from) < string(prefix):
+		c.start = prefix
 	}
-	if from == nil || string(from) > string(prefix) && !bytes.HasPrefix(from, prefix) {
-		start = after(prefix) // itself is stepped over in next
+	txn := r.snap.base.txn
+	c.check = r.snap.base.db.Check().BeginScan(badgerdb.Scan{Start: c.start, Reverse: reverse, Version: txn.ReadTs()})
+	if len(c.start) > 0 { // damage that is repaired before the seek cannot make Badger panic
+		if err := c.check.Reach(c.start); err != nil {
+			return nil, err
+		}
 	}
-	// Without Prefix: Badger's iterator would end at once on a start behind it.
-	o := badger.IteratorOptions{Reverse: true}
-	return &cursor{it: r.snap.base.txn.NewIterator(o), start: start, prefix: prefix}, nil
+	c.it = txn.NewIterator(o)
+	return c, nil
 }
 
-// next gives the next entry; ok is false at the end.
+// next gives the next entry; ok is false at the end. After [badgerdb.ErrReadAgain] the caller needs a new cursor.
 func (c *cursor) next() (e session.Entry, ok bool, err error) {
-	if !c.check.Pending() {
-		return c.step()
-	}
-	if !c.started && c.start != nil { // Badger then finds these blocks in the cache; see verifyTableEnd in badgerdb
-		if err := c.check.Cover(c.start, c.start); err != nil {
-			return session.Entry{}, false, err
-		}
-	}
 	e, ok, err = c.step()
-	if err != nil {
-		if other := c.check.Explain(err); other != err {
-			return session.Entry{}, false, other
-		}
-		return e, false, err
-	}
 	// Badger passes over a damaged block in silence, so all blocks up to the entry, or to the end, must be sound.
-	low, high := c.at, e.Key
+	// After a panic e.Key is nil, which has all further blocks verified: Badger reads ahead, so the cause can be in any of them.
+	reached := e.Key
 	switch {
-	case c.reverse && ok:
-		low, high = e.Key, c.at
-	case c.reverse:
-		low, high = c.prefix, c.at
-	case !ok:
-		high = after(c.prefix)
+	case ok || err != nil:
+	case !c.reverse:
+		reached = badgerdb.After(c.prefix)
+	case len(c.prefix) > 0:
+		reached = c.prefix
 	}
-	if err := c.check.Cover(low, high); err != nil {
+	if err := c.check.Reach(reached); err != nil {
 		return session.Entry{}, false, err
 	}
-	c.at = bytes.Clone(e.Key) // the caller owns the entry
-	return e, ok, nil
+	return e, ok, err
 }
 
-// step is next without regard to the tables that are not verified yet.
+// step is next without the verification of the tables.
 func (c *cursor) step() (e session.Entry, ok bool, err error) {
 	at := c.prefix
 	defer func() { err = caught(recover(), at, err) }()
@@ -315,7 +313,7 @@ func (c *cursor) step() (e session.Entry, ok bool, err error) {
 	default:
 		c.it.Seek(c.start)
 	}
-	if !c.started && c.it.Valid() && string(c.it.Item().Key()) == string(after(c.prefix)) {
+	if !c.started && c.it.Valid() && string(c.it.Item().Key()) == string(badgerdb.After(c.prefix)) {
 		c.it.Next() // a reverse scan began at the key behind the prefix
 	}
 	c.started = true
@@ -340,16 +338,4 @@ func caught(cause any, key []byte, err error) error {
 		return err
 	}
 	return kv.Damaged(key, fmt.Errorf("badger panicked: %v", cause))
-}
-
-// after gives a key behind all keys with prefix, or nil if there is none.
-func after(prefix []byte) []byte {
-	end := append([]byte(nil), prefix...)
-	for i := len(end) - 1; i >= 0; i-- {
-		if end[i] != 0xff {
-			end[i]++
-			return end[:i+1]
-		}
-	}
-	return nil
 }

@@ -81,9 +81,6 @@ func (s *Store) replaceDatabase(ctx context.Context, rest func(time.Duration) ti
 			return fmt.Errorf("copy the records: %w", err)
 		}
 	}
-	if err := old.VerifyTables(); err != nil { // Badger passes over a damaged block in silence
-		return err
-	}
 	return c.locked(ctx, func() error {
 		if !s.longViews.TryLock() {
 			return ErrLongView

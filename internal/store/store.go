@@ -135,8 +135,8 @@ func limitsOf(db *badgerdb.DB, extra int) limits {
 	}
 }
 
-// Open opens or makes the store at o.Dir. Badger's goroutines, and one that
-// verifies tables, run until [Store.Close]. It returns [ErrInUse] if another process
+// Open opens or makes the store at o.Dir. Badger's goroutines, and those that
+// merge and verify tables, run until [Store.Close]. It returns [ErrInUse] if another process
 // has the directory, a [*disk.RefusedError] if the operating system is in the way, and
 // a [*disk.DamageError] for a store that is damaged. It changes nothing if it returns [ErrKey] or [ErrFormat].
 // It returns the error of [badgerdb.CheckBuild] if the program

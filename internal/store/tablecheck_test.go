@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"path/filepath"
-	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -53,14 +53,17 @@ func largeTables(t *testing.T) image {
 	return readImage(t, r.opt.Dir)
 }
 
-// withDamagedRecord returns an image in which the table block of a record is damaged, and the name of the table.
+// withDamagedRecord returns an image in which the table block of a record is damaged, and the name of the table. The
+// table has no parity file, like one of an earlier release.
 func withDamagedRecord(t *testing.T, im image, i int, damage func(around []byte)) (image, string) {
 	t.Helper()
 	for name, f := range im {
 		if at := bytes.Index(f.content, recordValue(i, tableValueBytes)); at >= 0 && filepath.Ext(name) == ".sst" {
 			content := bytes.Clone(f.content)
 			damage(content[at:])
-			return im.with(name, imageFile{content, f.size}), name
+			damaged := im.with(name, imageFile{content, f.size})
+			delete(damaged, strings.TrimSuffix(name, ".sst")+".parity")
+			return damaged, name
 		}
 	}
 	t.Fatalf("no table has record %d", i)
@@ -97,8 +100,8 @@ func scanRecords(t *testing.T, v session.Reader, reverse bool) error {
 	return nil
 }
 
-// A large store opens before its tables are verified. Whoever comes to a damaged block first finds it, nothing is
-// absent in silence, and the next start refuses the store.
+// A large store opens before its tables are verified. Whoever comes first to a block that cannot be repaired finds it,
+// nothing is absent in silence, and the next start refuses the store.
 //
 //test:norace fills a large store
 func TestDamagedBlockOfLargeStore(t *testing.T) {
@@ -151,41 +154,32 @@ func TestDamagedBlockOfLargeStore(t *testing.T) {
 	}
 }
 
-// A compaction would drop the records of a damaged block for good, so none runs before the check has ended. Writes do
-// not wait for a slow check: it hurries when Badger needs a compaction.
-func TestCompactionsBeginAfterTheCheck(t *testing.T) {
+// A merge would drop the records of a damaged block for good. So the store fails before it merges a table that cannot be
+// repaired, and the table stays.
+func TestTableBeyondRepairIsNotMerged(t *testing.T) {
 	t.Parallel()
 	need.Full(t)
-	im := largeTables(t)
-	tablesOf := func(dir string) []string {
-		names, err := filepath.Glob(filepath.Join(dir, "db", "*.sst"))
-		if err != nil {
+	o := options(t).WithCheckPause(time.Hour)
+	bad, name := withDamagedRecord(t, largeTables(t), 1000, func(b []byte) { b[20] ^= 4 })
+	bad.write(t, o.Dir)
+	r := start(t, o)
+	for i := 0; r.Sound() == nil; i++ {
+		if i == 10_000 {
+			t.Fatal("no merge has come to the table")
+		}
+		err := r.Update(func(tx session.Tx) (err error) {
+			for j := 0; j < 100 && err == nil; j++ {
+				err = tx.Put(fmt.Appendf(nil, "k/new/%d/%d", i, j), recordValue(j, tableValueBytes))
+			}
+			return err
+		})
+		if err != nil && !errors.Is(err, store.ErrFailed) {
 			t.Fatal(err)
 		}
-		return names
 	}
-
-	o := options(t).WithCheckPause(time.Hour)
-	bad, _ := withDamagedRecord(t, im, 1000, func(b []byte) { b[20] ^= 4 })
-	bad.write(t, o.Dir)
-	before := tablesOf(o.Dir)
-	r := start(t, o)
-	putRecords(t, r, 0, tableRecords, tableValueBytes)
+	file := filepath.Join(o.Dir, name)
+	wantDamageOf(t, "Sound", r.Sound(), file)
 	r.end(t)
-	if after := tablesOf(o.Dir); len(after) <= len(before) || !slices.Equal(after[:len(before)], before) {
-		t.Errorf("tables that are not verified were compacted: %v, then %v", before, after)
-	}
-
-	o = options(t).WithCheckPause(time.Second) // the check would take 25 s
-	im.write(t, o.Dir)
-	r = start(t, o)
-	for range 8 { // more than Badger takes without a compaction
-		putRecords(t, r, 0, tableRecords, tableValueBytes)
-	}
-	if err := r.AwaitCheck(t.Context()); err != nil {
-		t.Fatal(err)
-	}
-	if err := r.View(func(v session.Reader) error { return scanRecords(t, v, true) }); err != nil {
-		t.Error(err)
-	}
+	_, err := store.Open(o)
+	wantDamageOf(t, "the next start", err, file)
 }

@@ -45,8 +45,7 @@ func (s *Store) maintain(ctx context.Context, job func(context.Context) error) e
 // collect gives space of the value log back, at an interval, until ctx ends.
 func (s *Store) collect(ctx context.Context) {
 	for due := s.db().HasSmallFiles(); due || sleep(ctx, s.opt.CollectEvery) == nil; due = false {
-		// Not within upkeep, where the slow check would hold up a compaction.
-		if s.db().Check().Await(ctx) != nil || s.upkeep.enter(ctx) != nil {
+		if s.upkeep.enter(ctx) != nil {
 			return
 		}
 		s.db().CollectAll(ctx, func(file badgerdb.ValueFile) error { return s.rewriteValues(ctx, file) })

@@ -22,20 +22,21 @@ import (
 // because rewriting them in compactions would cost memory and time.
 func (db *DB) options() badger.Options {
 	o := badger.DefaultOptions(db.cfg.path())
-	o.Logger = &badgerLog{log: db.cfg.Log, onError: db.cfg.Fail, onTable: db.room.awaitTable, onRewrite: db.checkRewrite}
+	o.Logger = &badgerLog{log: db.cfg.Log, onError: db.cfg.Fail, onTable: db.room.awaitTable, onRewrite: db.checkRewrite,
+		onMergeRead: func() { db.check.confirmMerge() }, onMergeDone: db.gateMerge}
 	o.SyncWrites = true
 	o.BypassLockGuard = true // the store locks the directory; its unlockDir says what is wrong with Badger's lock
 	o.DetectConflicts = false
 	o.CompactL0OnClose = true
 	o.VerifyValueChecksum = true
-	// The tables as a whole are verified by probe or TableCheck.
+	// Badger reports no wrong checksum of a block, but with this option it does not use the block. See TableCheck.
 	o.ChecksumVerificationMode = options.OnBlockRead
 	o.Compression = options.None
 	o.BlockCacheSize = 0
 	o.IndexCacheSize = 0
 	o.MetricsEnabled = false
 	o.NumVersionsToKeep = 1
-	o.NumCompactors = compactors
+	o.NumCompactors = 0 // see startCompactor
 	o.NumGoroutines = 1
 	o.NumLevelZeroTables = 2 // a Drop rewrites all of them
 	o.ValueLogFileSize = valueFileBytes
@@ -111,6 +112,9 @@ type badgerLog struct {
 	onTable func()      // a compaction is about to make a table
 
 	onRewrite func(file int) // the collector is about to read a value log file
+
+	onMergeRead func()              // a goroutine of a merge has read its part of the tables, which are still in place
+	onMergeDone func(compactor int) // a merge has replaced its tables
 }
 
 // What Badger v4.9.6 logs and does not return.
@@ -120,6 +124,9 @@ const (
 	compactMessage = "LOG Compact FAILED"
 	tableMessage   = "LOG Compact. Added"
 	rewriteMessage = "Rewriting fid: %d"
+
+	mergeReadMessage = "Discard stats: %v"
+	mergeDoneMessage = "[Compactor: %d] Compaction for level: %d DONE"
 )
 
 // harmless are the errors of flushing and compacting after which Badger tries again from
@@ -164,8 +171,14 @@ func (l *badgerLog) tell(level slog.Level, format string, args []any) {
 }
 
 // Debugf drops what is of use to Badger's authors only.
-func (l *badgerLog) Debugf(format string, _ ...any) {
-	if l.onTable != nil && strings.Contains(format, tableMessage) {
+func (l *badgerLog) Debugf(format string, args ...any) {
+	switch {
+	case l.onTable != nil && strings.Contains(format, tableMessage):
 		l.onTable()
+	case l.onMergeRead != nil && format == mergeReadMessage:
+		l.onMergeRead()
+	case l.onMergeDone != nil && format == mergeDoneMessage:
+		compactor, _ := args[0].(int) // the trial checks the type
+		l.onMergeDone(compactor)
 	}
 }

@@ -196,6 +196,12 @@ func tailed(b []byte) (tail, head []byte, err error) {
 
 // sumHolds verifies data against an encoded checksum.
 func sumHolds(data, raw []byte) error {
+	const sumField = 2 << 3 // the usual encoding has only this field, and each read comes here: spare it Protobuf's decoder
+	if len(raw) > 1 && raw[0] == sumField {
+		if sum, size := binary.Uvarint(raw[1:]); size == len(raw)-1 && sum == uint64(crc32.Checksum(data, castagnoli)) {
+			return nil
+		}
+	}
 	var want pb.Checksum
 	if err := proto.Unmarshal(raw, &want); err != nil {
 		return fmt.Errorf("checksum is unreadable: %w", err)

@@ -26,9 +26,6 @@ func (db *DB) HasSmallFiles() bool { return db.hasSmallFiles }
 
 // CollectAll has every file rewritten that is worth it. rewrite is [DB.Rewrite], or a test's wrapper of it.
 func (db *DB) CollectAll(ctx context.Context, rewrite func(ValueFile) error) {
-	if db.check.Await(ctx) != nil { // the store ends, or has failed and said why
-		return
-	}
 	before := db.collected.Load()
 	var err error
 	for misses := 0; err == nil && ctx.Err() == nil && db.cfg.Failure() == nil; {

@@ -18,7 +18,8 @@ import (
 func TestCompactorsRestAndWake(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		o := badger.DefaultOptions("").WithInMemory(true).WithNumCompactors(0).WithValueThreshold(1 << 10)
-		o.Logger = &badgerLog{log: slog.New(slog.DiscardHandler)}
+		db := &DB{written: lifecycle.NewBell()}
+		o.Logger = &badgerLog{log: slog.New(slog.DiscardHandler), onMergeDone: db.gateMerge}
 		o.MemTableSize, o.NumMemtables = 64<<10, 2
 		o.NumLevelZeroTables, o.NumLevelZeroTablesStall = 2, 4
 		o.Compression, o.BlockCacheSize = 0, 0
@@ -26,8 +27,8 @@ func TestCompactorsRestAndWake(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		db := &DB{DB: inner, written: lifecycle.NewBell()}
-		stop := db.startCompactors()
+		db.DB = inner
+		db.startCompactor()
 		written := 0
 		write := func() {
 			written++
@@ -55,7 +56,7 @@ func TestCompactorsRestAndWake(t *testing.T) {
 		if got := tables(); got >= o.NumLevelZeroTables {
 			t.Errorf("%d tables in level 0 a minute after a burst, want less than %d", got, o.NumLevelZeroTables)
 		}
-		stop()
+		db.stopCompactor()
 		if err := inner.Close(); err != nil {
 			t.Error(err)
 		}

@@ -25,7 +25,7 @@ type Config struct {
 	Log   *slog.Logger
 	// Collect says that the store means to call [DB.CollectAll].
 	Collect bool
-	// Pause replaces the pauses of the background check of tables, in tests. It may be nil.
+	// Pause replaces the pauses of the patrol of tables, in tests. It may be nil.
 	Pause func(context.Context) error
 
 	// Fail must stop the store's writes for good. After a failed sync it is called before Badger answers the commit.
@@ -47,9 +47,14 @@ type DB struct {
 	*badger.DB
 	cfg     Config
 	room    *room
-	check   *TableCheck    // starts the compactors; nil during a fill
-	written lifecycle.Bell // wakes the compactors; rung before anything that can add a table
+	check   *TableCheck    // nil during a fill
+	written lifecycle.Bell // wakes the compactor; rung before anything that can add a table
 
+	// Set by [DB.startCompactor].
+	awaitNextMerge func() bool
+	stopCompactor  func()
+
+	repaired  atomic.Uint64
 	diskBytes uint64 // the size of the file system
 	examined  atomic.Uint64
 
@@ -79,7 +84,7 @@ func (db *DB) open() error {
 		return err
 	}
 	suspect := filepath.Join(db.cfg.Dir, suspectFile)
-	unverified, err := probe(db.cfg.path(), disk.Exists(suspect), db.cfg.Log)
+	large, err := db.probe(disk.Exists(suspect))
 	if err != nil {
 		return err
 	}
@@ -92,14 +97,14 @@ func (db *DB) open() error {
 	if db.diskBytes, err = disk.TotalBytes(db.cfg.Dir); err != nil {
 		return err
 	}
-	return db.start(unverified)
+	return db.start(large)
 }
 
 // filesToOpen are those that Badger makes when it is opened.
 const filesToOpen = 6
 
 // start opens Badger over files that were probed.
-func (db *DB) start(unverified map[uint64]bool) (err error) {
+func (db *DB) start(large bool) (err error) {
 	if err := canMake(db.cfg.path(), filesToOpen); err != nil {
 		return err // Badger would wait for itself over it
 	}
@@ -110,7 +115,7 @@ func (db *DB) start(unverified map[uint64]bool) (err error) {
 	if Narrow {
 		o = narrowOptions(o)
 	}
-	o.NumCompactors, o.CompactL0OnClose = 0, len(unverified) == 0 // see TableCheck
+	o.CompactL0OnClose = !large // or a stop would take long
 	db.room.size(o)
 	release := spaceHeap(o.MemTableSize)
 	defer release()
@@ -118,7 +123,10 @@ func (db *DB) start(unverified map[uint64]bool) (err error) {
 		return err
 	}
 	db.room.opened()
-	db.checkTables(unverified) // and then starts the compactors
+	if err := db.checkTables(); err != nil {
+		return err // Badger stays open, because it may hold a lock; see tableInfos
+	}
+	db.startCompactor()
 	if err := db.loadExamined(); err != nil {
 		return errors.Join(err, db.Close())
 	}
@@ -127,7 +135,7 @@ func (db *DB) start(unverified map[uint64]bool) (err error) {
 
 // MakeRoom allocates the blocks for a transaction that puts so many bytes into the value log. An error wraps
 // [disk.ErrReserve] or [disk.ErrShort]: nothing was written, and a later call may succeed.
-// It also wakes the compactors.
+// It also wakes the compactor.
 func (db *DB) MakeRoom(bytes int) error {
 	db.written.Ring()
 	return db.room.prepare(bytes)
@@ -136,22 +144,53 @@ func (db *DB) MakeRoom(bytes int) error {
 // Ready returns such an error while Badger waits for room on the disk.
 func (db *DB) Ready() error { return db.room.ready() }
 
-// Check returns the check of the tables. It may be nil, which its methods accept.
+// Check returns the check of the tables.
 func (db *DB) Check() *TableCheck { return db.check }
 
-// BeginFill must be called before Badger's stream writer is used. That writer stops only Badger's own compactors.
-func (db *DB) BeginFill() {
-	db.check.close()
-	db.check = nil
+// Repaired returns how often a damaged file was repaired in place.
+func (db *DB) Repaired() uint64 { return db.repaired.Load() }
+
+func (db *DB) noteRepair(path string, damage error) {
+	db.repaired.Add(1)
+	db.cfg.Log.Warn("store file repaired", slog.String("file", path), slog.Any("damage", damage))
 }
 
-// EndFill starts the compactors again that [DB.BeginFill] has stopped.
-func (db *DB) EndFill() { db.checkTables(nil) }
+// BeginFill must be called before Badger's stream writer is used. That writer stops only Badger's own compactors, and
+// deletes all tables.
+func (db *DB) BeginFill() error {
+	db.stopCompactor()
+	db.check.endPatrol()
+	err := db.check.release()
+	db.check = nil
+	return errors.Join(err, removeStrayParity(db.cfg.path(), func(uint64) bool { return false }))
+}
 
-// Close closes Badger. On a full disk it can wait for room without end. [DB.Release] follows it.
+// EndFill starts again what [DB.BeginFill] has stopped.
+func (db *DB) EndFill() error {
+	if err := db.checkTables(); err != nil {
+		return err
+	}
+	db.startCompactor()
+	return nil
+}
+
+// Close closes Badger. It can wait without end: for room on a full disk, or in a merge that has met damage.
+// [DB.Release] follows it.
 func (db *DB) Close() error {
-	db.check.close()
-	return closeBadger(db.DB)
+	db.stopCompactor()
+	db.check.endPatrol()
+	if db.Opts().CompactL0OnClose {
+		if err := db.check.prepareMerge(mergeState{forced: true}); err != nil { // confirmMerge then decides
+			db.cfg.Log.Warn("tables are not verified before their last merge", slog.Any("error", err))
+		}
+	}
+	if err := errors.Join(closeBadger(db.DB), db.check.release()); err != nil {
+		return err
+	}
+	if err := db.check.protectClosed(); err != nil {
+		db.cfg.Log.Warn("parity files are left to the next start", slog.Any("error", err))
+	}
+	return nil
 }
 
 // Release stops watching the directory, and removes the file that was made ahead for Badger.

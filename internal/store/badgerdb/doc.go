@@ -46,15 +46,17 @@
 //     store with GOARCH=386.
 //
 //  7. Damage at the start (probe.go, badgerfile.go). Badger skips a damaged table, cuts a log off at a damaged entry, or
-//     exits the process. So this package reads Badger's files first, and refuses damaged ones. Tests: store.TestBitFlips,
+//     exits the process. So this package reads Badger's files first, and refuses those that it cannot repair. Tests: store.TestBitFlips,
 //     store.TestTruncation, store.TestEmptyFileIsNoDamage.
 //
-//  8. Damaged blocks (tablecheck.go, tablefile.go). Badger takes the keys of a damaged block for absent, and a compaction
-//     drops them for good. So blocks are verified before a read relies on them. Test: store.TestDamagedBlockOfLargeStore.
+//  8. Damaged blocks (tablecheck.go). Badger takes the keys of a damaged block for absent, and a merge of tables drops
+//     them for good. So blocks are verified whenever a read or a merge relies on them, and repaired from parity files. This
+//     package predicts the tables of each merge from Badger's levels, and Badger's log tells the steps of the merge.
+//     Tests: store.TestDamagedTableIsRepaired, TestEachMergedTableIsVerified, TestDamageDuringMergeLosesNothing.
 //
-//  9. Late start of the compactors (compactors.go). Entries 6 and 8 need compactors that start after Badger has opened.
+//  9. A compactor that waits (compactors.go). Entries 6 and 8 need a single compactor, which starts after Badger has opened.
 //     Badger has no function for that, so a go:linkname calls its private one.
-//     Tests: store.TestCompactionsBeginAfterTheCheck, TestBadgerSourceHasWhatWeRelyOn.
+//     Tests: TestCompactorsRestAndWake, TestBadgerSourceHasWhatWeRelyOn.
 //
 //  10. Small files (smallfiles.go). Badger begins a value log file at each start and keeps all of them open. This package
 //     edits Badger's statistics so that the collector merges them. Test: store.TestRestartsLeaveFewFiles.

@@ -110,13 +110,13 @@ func (d *Drop) Do(write func([]*badger.Entry) error, patient func() bool) error 
 	for _, prefix := range d.Prefixes {
 		placeholders = append(placeholders, badger.NewEntry(prefix, nil))
 	}
-	if err := write(placeholders); err != nil { // a write can wait for the compactors
+	if err := write(placeholders); err != nil { // a write can wait for the compactor
 		return err
 	}
 	if err := d.db.awaitLogs(patient); err != nil {
 		return err
 	}
-	if err := d.db.withoutCompactors(d.dropPrefixes); err != nil {
+	if err := d.db.withoutCompactor(d.dropPrefixes); err != nil {
 		return err
 	}
 	return d.db.awaitLogs(patient)
@@ -127,8 +127,14 @@ func (d *Drop) dropPrefixes() error {
 	if slices.ContainsFunc(d.Prefixes, func(prefix []byte) bool { return !d.Covers(now.safe(prefix)) }) {
 		return fmt.Errorf("%w: they have changed since the step was planned", ErrDropAgain)
 	}
+	if err := db.check.prepareMerge(mergeState{forced: true, prefixes: d.Prefixes}); err != nil {
+		return err
+	}
 	if err := db.DropPrefix(d.Prefixes...); err != nil {
 		db.cfg.Fail(err) // Badger may have no memtable now
+		return err
+	}
+	if err := db.check.list(); err != nil {
 		return err
 	}
 	if slices.ContainsFunc(d.Prefixes, func(prefix []byte) bool { return db.firstKey(prefix, prefix) != nil }) {
@@ -142,7 +148,7 @@ const (
 	calmPatience = 3 * time.Second
 )
 
-// AwaitCalm gives the compactors some time to shrink the levels that a [Drop] rewrites as a whole.
+// AwaitCalm gives the compactor some time to shrink the levels that a [Drop] rewrites as a whole.
 func (db *DB) AwaitCalm(ctx context.Context) error {
 	db.written.Ring()
 	crowded := func(l badger.LevelInfo) bool { return (l.Level == 0 || l.IsBaseLevel) && l.Score >= 1 }
@@ -176,8 +182,8 @@ func (db *DB) awaitLogs(patient func() bool) error {
 	return disk.SyncDir(dir)
 }
 
-// AwaitDeletions waits until the tables and write-ahead files that Badger has replaced are durably deleted. Badger keeps
-// such a file while an iterator is open on it.
+// AwaitDeletions waits until the tables and write-ahead files that Badger has replaced are durably deleted, with their
+// parity files. Badger keeps such a file while an iterator is open on it.
 func (db *DB) AwaitDeletions(ctx context.Context) error {
 	dir, waiting := db.cfg.path(), map[string]bool{}
 	if err := db.awaitLogs(func() bool { return ctx.Err() == nil && db.Ready() == nil }); err != nil {
@@ -202,5 +208,5 @@ func (db *DB) AwaitDeletions(ctx context.Context) error {
 			}
 		}
 	}
-	return disk.SyncDir(dir)
+	return errors.Join(db.check.removeReplacedParity(), disk.SyncDir(dir))
 }

@@ -39,6 +39,7 @@ func (db *DB) OpenNext(fail func(cause error)) (*DB, error) {
 		return nil, errors.Join(err, os.RemoveAll(cfg.path()))
 	}
 	next.collected.Store(db.Collected())
+	next.repaired.Store(db.Repaired())
 	return next, nil
 }
 

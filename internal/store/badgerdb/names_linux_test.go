@@ -29,13 +29,13 @@ func TestNamesOfNewFilesAreSynced(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer db.room.unwatch()
-	if err := db.start(nil); err != nil {
+	if err := db.start(false); err != nil {
 		t.Fatal(err)
 	}
 	if err := db.Update(func(txn *badger.Txn) error { return txn.Set([]byte("k"), []byte("v")) }); err != nil {
 		t.Fatal(err)
 	}
-	if err := closeBadger(db.DB); err != nil { // writes a table
+	if err := db.Close(); err != nil { // writes a table
 		t.Fatal(err)
 	}
 	for _, ext := range []string{".mem", ".vlog", ".sst"} {

@@ -16,7 +16,7 @@ import (
 //   - That buffer has twice the size of a table, rounded up to a power of two. Allocators are pooled, so tables have
 //     one size on all levels.
 //   - A memtable becomes one table whatever that size is. Core nodes therefore use the small memtables of an edge.
-//   - Compactor 0 alone merges tables within level 0, without any bound. It is never started; see [DB.compactUntilCalm].
+//   - Compactor 0 alone merges tables within level 0, without any bound. It is never started; see compactorID.
 const Narrow = bits.UintSize == 32
 
 // narrowTableBytes makes a first buffer of 8 MiB. A memtable of the edge's profile takes up to 7.3 MiB there: 4 MiB and

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/dgraph-io/badger/v4/table"
+	badgertable "github.com/dgraph-io/badger/v4/table"
 	"github.com/dgraph-io/badger/v4/y"
 	"github.com/dgraph-io/ristretto/v2/z"
 )
@@ -19,7 +19,7 @@ func TestNarrowTablesFitTheFirstBuffer(t *testing.T) {
 	}
 	for _, keyBytes := range []int{20, 300, 780, 1110} { // the last ones leave blocks as empty as they get
 		pool := z.NewAllocatorPool(1)
-		b := table.NewTableBuilder(table.Options{TableSize: uint64(o.BaseTableSize), BlockSize: o.BlockSize, AllocPool: pool})
+		b := badgertable.NewTableBuilder(badgertable.Options{TableSize: uint64(o.BaseTableSize), BlockSize: o.BlockSize, AllocPool: pool})
 		value := y.ValueStruct{Value: make([]byte, o.ValueThreshold-1)}
 		for i := range int(o.MemTableSize*115/100) / (keyBytes + len(value.Value)) {
 			b.Add(y.KeyWithTs(fmt.Appendf(nil, "%-*s", keyBytes, fmt.Sprintf("%07d", i)), 1), value, 0)

@@ -89,7 +89,7 @@ func (db *DB) hasVersion(key []byte, version uint64) (has bool) {
 		has = same && item.Version() == version
 		return same && !has
 	})
-	return has
+	return has || db.cfg.Failure() != nil // the search may have ended early, and a value in use must not be overwritten
 }
 
 // index returns the hashes of a finished file's owners.
@@ -157,7 +157,7 @@ func (db *DB) CollectFiles(ctx context.Context, ids []int, rewrite func(ValueFil
 	if len(ids) == 0 {
 		return nil
 	}
-	if err := db.withoutCompactors(func() error { return db.mark(ids) }); err != nil {
+	if err := db.withoutCompactor(func() error { return db.mark(ids) }); err != nil {
 		return err
 	}
 	for _, id := range ids {

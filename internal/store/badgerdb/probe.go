@@ -37,8 +37,10 @@ import (
 // tells; and value log files, whose entries are verified one by one when read.
 //
 // What probe reads does not grow with the store, but for the indexes of the tables. With
-// allTables it verifies every block of every table, however large they are. It returns the tables that are left to [TableCheck].
-func probe(dir string, allTables bool, log *slog.Logger) (unverified map[uint64]bool, err error) {
+// allTables it verifies every block of every table, however large they are. It repairs the damaged tables that it finds.
+// large says that the tables together exceed checkAtStartBytes.
+func (db *DB) probe(allTables bool) (large bool, err error) {
+	dir, log := db.cfg.path(), db.cfg.Log
 	defer func() {
 		if cause := recover(); cause != nil {
 			err = disk.Damaged(dir, fmt.Errorf("reading panicked: %v", cause))
@@ -49,27 +51,27 @@ func probe(dir string, allTables bool, log *slog.Logger) (unverified map[uint64]
 		names, err = removeStrayIndexes(dir, names)
 	}
 	if err != nil {
-		return nil, err
+		return false, err
 	}
 	if err := openable(dir, names); err != nil || len(names) == 0 {
-		return nil, err
+		return false, err
 	}
 	if names, err = dropEmpty(dir, names, log); err != nil {
-		return nil, err
+		return false, err
 	}
 	var durable uint64
-	durable, unverified, err = probeTables(dir, names, allTables, log)
+	durable, large, err = db.probeTables(names, allTables)
 	if err != nil {
-		return nil, err
+		return false, err
 	}
 	durable, value, err := probeMemtables(dir, names, durable)
 	if err != nil {
-		return nil, err
+		return false, err
 	}
 	if err := probeValues(dir, names, durable, value); err != nil {
-		return nil, err
+		return false, err
 	}
-	return unverified, errors.Join(probeDiscard(dir), probeRegistry(dir))
+	return large, errors.Join(probeDiscard(dir), probeRegistry(dir))
 }
 
 // spareDescriptors are what Badger needs beside those of the files that are there.
@@ -144,48 +146,69 @@ func listed(dir string) ([]string, error) {
 	return names, nil
 }
 
+// checkAtStartBytes is the size of all tables together up to which they are verified before the store opens.
+const checkAtStartBytes = 4 << 20
+
 // probeTables verifies the manifest and the tables that it names, and returns the highest version within. Of the
-// tables of a large store it verifies only what Badger reads to open them, and returns their numbers.
-func probeTables(dir string, names []string, all bool, log *slog.Logger) (version uint64, unverified map[uint64]bool, err error) {
+// tables of a large store it verifies only what Badger reads to open them.
+func (db *DB) probeTables(names []string, all bool) (version uint64, large bool, err error) {
+	dir, log := db.cfg.path(), db.cfg.Log
 	path := filepath.Join(dir, badger.ManifestFilename)
 	if !slices.Contains(names, badger.ManifestFilename) {
 		for _, name := range names {
 			if ext := filepath.Ext(name); ext == ".sst" || ext == ".mem" || ext == ".vlog" {
-				return 0, nil, disk.Damaged(path, errors.New("the file is gone, others are there"))
+				return 0, false, disk.Damaged(path, errors.New("the file is gone, others are there"))
 			}
 		}
-		return 0, nil, nil
+		return 0, false, nil
+	}
+	if err := db.correctManifest(path); err != nil {
+		return 0, false, disk.Damaged(path, err)
 	}
 	manifest, err := readManifest(path, log)
 	if err != nil {
-		return 0, nil, disk.Damaged(path, err)
+		return 0, false, disk.Damaged(path, err)
 	}
 	var size int64
 	for id, t := range manifest.Tables {
 		if t.KeyID != 0 || t.Compression != 0 {
-			return 0, nil, disk.Damaged(path, fmt.Errorf("table %d is encrypted or compressed", id))
+			return 0, false, disk.Damaged(path, fmt.Errorf("table %d is encrypted or compressed", id))
 		}
 		info, err := os.Stat(tablePath(dir, id))
 		if err != nil {
-			return 0, nil, disk.Damaged(tablePath(dir, id), err)
+			return 0, false, disk.Damaged(tablePath(dir, id), err)
 		}
 		size += info.Size()
 	}
-	unverified = map[uint64]bool{}
+	large = size > checkAtStartBytes
 	for id := range manifest.Tables {
-		var newest uint64
-		if all || size <= checkAtStartBytes {
-			newest, err = verifyTable(tablePath(dir, id), atOnce)
-		} else {
-			newest, err = verifyTableEnd(tablePath(dir, id))
-			unverified[id] = true
-		}
+		newest, err := db.probeTable(tablePath(dir, id), all || !large)
 		if err != nil {
-			return 0, nil, disk.Damaged(tablePath(dir, id), err)
+			return 0, false, disk.Damaged(tablePath(dir, id), err)
 		}
 		version = max(version, newest)
 	}
-	return version, unverified, nil
+	return version, large, removeStrayParity(dir, func(id uint64) bool {
+		_, named := manifest.Tables[id]
+		return named
+	})
+}
+
+// probeTable verifies a table, or only its end, and repairs it if necessary. It returns the highest version in the table.
+func (db *DB) probeTable(path string, whole bool) (version uint64, damage error) {
+	if whole {
+		version, damage = verifyTable(path, atOnce)
+	} else {
+		version, damage = verifyTableEnd(path)
+	}
+	if damage == nil {
+		return version, nil
+	}
+	if _, err := repairTable(path); err != nil {
+		return 0, fmt.Errorf("%w; no repair: %v", damage, err) // not wrapped: a missing parity file is not the cause
+	}
+	db.noteRepair(path, damage)
+	return verifyTableEnd(path)
 }
 
 // readManifest replays the manifest. A crash can tear its last record; a

@@ -3,6 +3,7 @@ package badgerdb
 import (
 	"bytes"
 	"encoding/binary"
+	"errors"
 	"hash/crc32"
 	"os"
 	"path/filepath"
@@ -30,15 +31,54 @@ func (r Range) tooLarge(liveBytes int64) bool {
 	return !r.isKey && (r.Versions > rangeVersions || r.LiveBytes > liveBytes)
 }
 
-// versions calls visit for the versions that o selects, from a key on, until visit returns false.
+// versions calls visit for the versions that o selects, from a key on, until visit returns false. If the tables cannot be
+// verified, it ends early and fails the store, so that nothing is written on the strength of what it has missed.
 func (db *DB) versions(o badger.IteratorOptions, from []byte, visit func(*badger.Item) bool) {
 	txn := db.NewTransaction(false)
 	defer txn.Discard()
 	o.AllVersions = true
-	it := txn.NewIterator(o)
-	defer it.Close()
-	for it.Seek(from); it.Valid() && visit(it.Item()); it.Next() {
+	var last []byte // the key of the last visit
+	var lastVersion uint64
+	pass := func() error {
+		check := db.check.BeginScan(Scan{Start: from, Version: txn.ReadTs(), Since: o.SinceTs})
+		it := txn.NewIterator(o)
+		defer it.Close()
+		for it.Seek(from); it.Valid(); it.Next() {
+			item := it.Item()
+			if err := check.Reach(item.Key()); err != nil {
+				return err
+			}
+			if bytes.Equal(item.Key(), last) && item.Version() >= lastVersion { // an earlier pass has visited it
+				continue
+			}
+			last, lastVersion = item.KeyCopy(last), item.Version()
+			if !visit(item) {
+				return nil
+			}
+		}
+		return check.Reach(After(o.Prefix))
 	}
+	err := pass()
+	for ; errors.Is(err, ErrReadAgain); err = pass() {
+		if last != nil {
+			from = bytes.Clone(last)
+		}
+	}
+	if err != nil {
+		db.cfg.Fail(err)
+	}
+}
+
+// After returns a key behind all keys with a prefix, or nil if there is none.
+func After(prefix []byte) []byte {
+	end := bytes.Clone(prefix)
+	for i := len(end) - 1; i >= 0; i-- {
+		if end[i] != 0xff {
+			end[i]++
+			return end[:i+1]
+		}
+	}
+	return nil
 }
 
 // firstKey returns the first key with a prefix that is not before from, or nil. A deleted key counts too.
@@ -154,10 +194,22 @@ func writeHint(path string, content []byte) error {
 
 // readHint returns nil if the file is missing, unreadable or damaged. The caller then does the work again.
 func readHint(path string) []byte {
-	b, err := os.ReadFile(path)
-	end := len(b) - crc32.Size
-	if err != nil || end < 0 || crc32.Checksum(b[:end], castagnoli) != binary.BigEndian.Uint32(b[end:]) {
+	content, err := readChecked(path)
+	if err != nil {
 		return nil
 	}
-	return b[:end]
+	return content
+}
+
+// readChecked returns the content that [writeHint] has written.
+func readChecked(path string) ([]byte, error) {
+	b, err := os.ReadFile(path)
+	if err != nil {
+		return nil, err
+	}
+	end := len(b) - crc32.Size
+	if end < 0 || crc32.Checksum(b[:end], castagnoli) != binary.BigEndian.Uint32(b[end:]) {
+		return nil, errors.New("wrong checksum")
+	}
+	return b[:end], nil
 }

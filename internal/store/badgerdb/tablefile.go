@@ -1,7 +1,6 @@
 package badgerdb
 
 import (
-	"bytes"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -23,7 +22,6 @@ type tableFile struct {
 
 // tableBlock is an entry of a table's index.
 type tableBlock struct {
-	first    []byte // key, without its version
 	at, size int64
 }
 
@@ -54,25 +52,33 @@ func (t *tableFile) tail(end int64) (part []byte, from int64, err error) {
 	return part, end - size, err
 }
 
-// index verifies the index. It returns the blocks, at least one, and the highest version in the table.
-func (t *tableFile) index() (blocks []tableBlock, version uint64, err error) {
+// readIndex returns the verified index, where it begins, and the size of the file.
+func (t *tableFile) readIndex() (raw []byte, at, size int64, err error) {
 	info, err := t.file.Stat()
 	if err != nil {
-		return nil, 0, err
+		return nil, 0, 0, err
 	}
 	sum, end, err := t.tail(info.Size())
-	if err != nil {
-		return nil, 0, fmt.Errorf("table footer: %w", err)
+	if err == nil {
+		raw, at, err = t.tail(end)
 	}
-	raw, end, err := t.tail(end)
 	if err != nil {
-		return nil, 0, fmt.Errorf("table footer: %w", err)
+		return nil, 0, 0, fmt.Errorf("table footer: %w", err)
 	}
 	if len(raw) < 8 {
-		return nil, 0, errors.New("table footer: wrong length of the index")
+		return nil, 0, 0, errors.New("table footer: wrong length of the index")
 	}
 	if err := sumHolds(raw, sum); err != nil {
-		return nil, 0, fmt.Errorf("table index: %w", err)
+		return nil, 0, 0, fmt.Errorf("table index: %w", err)
+	}
+	return raw, at, info.Size(), nil
+}
+
+// index verifies the index. It returns the blocks, at least one, and the highest version in the table.
+func (t *tableFile) index() (blocks []tableBlock, version uint64, err error) {
+	raw, end, _, err := t.readIndex()
+	if err != nil {
+		return nil, 0, err
 	}
 	index := fb.GetRootAsTableIndex(raw, 0)
 	blocks = make([]tableBlock, index.OffsetsLength())
@@ -84,7 +90,7 @@ func (t *tableFile) index() (blocks []tableBlock, version uint64, err error) {
 		if !index.Offsets(&entry, i) {
 			return nil, 0, fmt.Errorf("table index has no block %d", i)
 		}
-		blocks[i] = tableBlock{first: bytes.Clone(unversioned(entry.KeyBytes())), at: int64(entry.Offset()), size: int64(entry.Len())}
+		blocks[i] = tableBlock{at: int64(entry.Offset()), size: int64(entry.Len())}
 		if blocks[i].at+blocks[i].size > end {
 			return nil, 0, fmt.Errorf("table block %d is cut off", i)
 		}
@@ -98,16 +104,20 @@ func (t *tableFile) verify(b tableBlock) error {
 		t.buf = make([]byte, b.size)
 	}
 	content := t.buf[:b.size]
-	_, err := t.file.ReadAt(content, b.at)
-	var sum []byte
-	if err == nil {
-		sum, content, err = tailed(content)
+	if _, err := t.file.ReadAt(content, b.at); err != nil {
+		return fmt.Errorf("table block at %d: %w", b.at, err)
 	}
+	return verifyBlock(content, b.at)
+}
+
+// verifyBlock checks the checksum of the block that was read at an offset.
+func verifyBlock(block []byte, at int64) error {
+	sum, content, err := tailed(block)
 	if err == nil {
 		err = sumHolds(content, sum)
 	}
 	if err != nil {
-		return fmt.Errorf("table block at %d: %w", b.at, err)
+		return fmt.Errorf("table block at %d: %w", at, err)
 	}
 	return nil
 }

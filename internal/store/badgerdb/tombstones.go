@@ -62,7 +62,10 @@ func (db *DB) deleteAgain(ctx context.Context, keys [][]byte) (present [][]byte,
 		if ctx.Err() != nil {
 			return nil, context.Cause(ctx)
 		}
-		live, deleted := db.latestVersions(part)
+		live, deleted, err := db.latestVersions(part)
+		if err != nil {
+			return nil, err
+		}
 		present = append(append(present, live...), deleted...)
 		if err := db.cfg.DeleteAbsent(ctx, deleted); err != nil {
 			return nil, fmt.Errorf("write tombstones: %w", err)
@@ -74,34 +77,40 @@ func (db *DB) deleteAgain(ctx context.Context, keys [][]byte) (present [][]byte,
 // Shadowed looks at some keys from one on, and lists those with older versions below a tombstone. next is nil at the end.
 // Badger panics over some damage, so the caller has to recover.
 func (db *DB) Shadowed(from []byte) (keys [][]byte, next []byte) {
-	txn := db.NewTransaction(false)
-	defer txn.Discard()
-	it := txn.NewIterator(badger.IteratorOptions{AllVersions: true})
-	defer it.Close()
-	it.Seek(from)
-	for count := 0; it.Valid(); count++ {
-		key, deleted, versions := it.Item().KeyCopy(nil), it.Item().IsDeletedOrExpired(), 0
-		if count == tombstoneBatch {
-			return keys, key
+	var key []byte
+	var count int
+	var pending bool // the latest version of key is a tombstone, and key is not listed yet
+	db.versions(badger.IteratorOptions{}, from, func(item *badger.Item) bool {
+		switch {
+		case bytes.Equal(item.Key(), key):
+			if pending {
+				keys, pending = append(keys, key), false
+			}
+		case count == tombstoneBatch:
+			next = item.KeyCopy(nil)
+		default:
+			key, pending = item.KeyCopy(nil), item.IsDeletedOrExpired()
+			count++
 		}
-		for ; it.Valid() && bytes.Equal(it.Item().Key(), key); it.Next() {
-			versions++
-		}
-		if deleted && versions > 1 {
-			keys = append(keys, key)
-		}
-	}
-	return keys, nil
+		return next == nil
+	})
+	return keys, next
 }
 
 // latestVersions divides keys into those that are live in Badger and those that have a tombstone. It leaves out the rest.
-func (db *DB) latestVersions(keys [][]byte) (live, deleted [][]byte) {
+//
+// It also verifies what the collector will read of the tables. The collector gives up a value whose key it does not find.
+func (db *DB) latestVersions(keys [][]byte) (live, deleted [][]byte, err error) {
 	txn := db.NewTransaction(false)
 	defer txn.Discard()
 	it := txn.NewIterator(badger.IteratorOptions{AllVersions: true})
 	defer it.Close()
 	for _, key := range keys {
-		switch it.Seek(key); {
+		if err := db.check.VerifyKey(key, txn.ReadTs()); err != nil {
+			return nil, nil, err
+		}
+		it.Seek(key)
+		switch {
 		case !it.Valid() || !bytes.Equal(it.Item().Key(), key):
 		case it.Item().IsDeletedOrExpired():
 			deleted = append(deleted, key)
@@ -109,5 +118,5 @@ func (db *DB) latestVersions(keys [][]byte) (live, deleted [][]byte) {
 			live = append(live, key)
 		}
 	}
-	return live, deleted
+	return live, deleted, nil
 }

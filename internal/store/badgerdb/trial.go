@@ -35,12 +35,17 @@ func tryWorkarounds(dir string) error {
 		}
 	}
 	cfg := Config{Dir: dir, Log: slog.New(slog.DiscardHandler)}
-	var announced atomic.Bool
-	if err := withScratch(cfg, func() { announced.Store(true) }, tryWrite); err != nil {
+	var announced, read, done atomic.Bool
+	hooks := badgerLog{
+		onTable:     func() { announced.Store(true) },
+		onMergeRead: func() { read.Store(disk.Exists(tablePath(cfg.path(), 1))) },
+		onMergeDone: func(compactor int) { done.Store(compactor > compactorID) },
+	}
+	if err := withScratch(cfg, hooks, tryWrite); err != nil {
 		return err
 	}
-	if !announced.Load() { // Badger compacts when it is closed
-		return errors.New("a compaction does not announce its table")
+	if !announced.Load() || !read.Load() || !done.Load() { // Badger merges its tables when it is closed
+		return errors.New("a merge of tables does not announce its steps")
 	}
 	if err := tryFiles(cfg); err != nil {
 		return err
@@ -48,11 +53,11 @@ func tryWorkarounds(dir string) error {
 	if err := (discards{1: 0}).write(cfg.path()); err != nil {
 		return err
 	}
-	return withScratch(cfg, nil, func(db *DB) error { return errors.Join(tryCollector(db), tryCompactor(db.DB)) })
+	return withScratch(cfg, badgerLog{}, func(db *DB) error { return errors.Join(tryCollector(db), tryCompactor(db.DB)) })
 }
 
 // withScratch calls use with a database that has the store's options, but small buffers.
-func withScratch(cfg Config, onTable func(), use func(*DB) error) (err error) {
+func withScratch(cfg Config, hooks badgerLog, use func(*DB) error) (err error) {
 	db := &DB{cfg: cfg}
 	if db.room, err = newRoom(cfg.path(), cfg.Log); err != nil {
 		return err
@@ -66,13 +71,14 @@ func withScratch(cfg Config, onTable func(), use func(*DB) error) (err error) {
 	}
 	o := db.options()
 	o.MemTableSize, o.BaseTableSize, o.ValueLogFileSize = 64<<10, 64<<10, 1<<20
-	o.Logger = &badgerLog{log: cfg.Log, onTable: onTable, onRewrite: db.checkRewrite}
+	hooks.log, hooks.onRewrite = cfg.Log, db.checkRewrite
+	o.Logger = &hooks
 	db.room.size(o)
 	if db.DB, err = openBadger(o); err != nil {
 		return err
 	}
 	db.room.opened()
-	defer func() { err = errors.Join(err, db.Close()) }()
+	defer func() { err = errors.Join(err, closeBadger(db.DB)) }()
 	return use(db)
 }
 
@@ -93,10 +99,11 @@ func tryWrite(db *DB) error {
 
 // tryFiles finds the record in the table and in the value log of the closed database.
 func tryFiles(cfg Config) error {
-	if _, err := probe(cfg.path(), true, cfg.Log); err != nil {
+	db := &DB{cfg: cfg}
+	if _, err := db.probe(true); err != nil {
 		return err
 	}
-	version, _, err := probeTables(cfg.path(), []string{badger.ManifestFilename}, true, cfg.Log)
+	version, _, err := db.probeTables([]string{badger.ManifestFilename}, true)
 	if err != nil {
 		return err
 	}

@@ -54,6 +54,7 @@ func TestBadgerSourceHasWhatWeRelyOn(t *testing.T) {
 	}
 	for _, text := range append([]string{
 		`Errorf("` + syncMessage, `Errorf("` + flushMessage, compactMessage, tableMessage, `Infof("` + rewriteMessage + `"`,
+		`Debugf("` + mergeReadMessage + `"`, `Debugf("` + mergeDoneMessage + `"`,
 		"func (s *levelsController) runCompactor(id int, lc *z.Closer) {",
 	}, harmless...) {
 		if !bytes.Contains(source, []byte(text)) {
