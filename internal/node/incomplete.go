@@ -37,7 +37,7 @@ func (n *Node) reportIncomplete(st *service.Status, lacked bool) error {
 		st.FilesToCome.Since = new(n.Wall().Add(-files.Waited).UTC())
 	}
 	if n.uplink != nil && st.Link != nil {
-		st.InSync = new(filesync.InSync(st.Link.State == "attached", behind, waiting, files))
+		st.InSync = new(filesync.InSync(st.Link.State == "attached", behind, waiting, files) && !n.patrol.Suspect())
 	}
 	var found []service.IncompleteSession
 	err := n.View(func(r session.Reader) error {

@@ -5,10 +5,14 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 
 	"github.com/causeway-sync/causeway/internal/node/admission"
+	"github.com/causeway-sync/causeway/internal/node/patrol"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/sync/repair"
 	"github.com/causeway-sync/causeway/internal/sync/storeread"
 	"github.com/causeway-sync/causeway/internal/sync/uplink"
@@ -21,6 +25,7 @@ func (n *Node) seen(err error) error {
 	if corrupt, ok := errors.AsType[*session.CorruptError](err); ok {
 		if !errors.Is(corrupt, session.ErrHistoryAway) {
 			n.modes.Set("record_damaged", corrupt.Error())
+			n.patrol.NoteDamage()
 		}
 		select {
 		case n.damage <- func(r *repair.Repairer) { r.ReportDamage(corrupt) }:
@@ -58,6 +63,15 @@ func (n *Node) mend(ctx context.Context, c *session.CorruptError) {
 	case <-done:
 	case <-wait.Done():
 	}
+}
+
+// newPatrol connects the patrol of records to the repairs.
+func newPatrol(s *store.Store, seen func(error) error, modes *service.DegradedModes, log *slog.Logger) *patrol.Patrol {
+	report := func(damage *session.CorruptError) { _ = seen(damage) } // it has been passed on to be repaired
+	repairing := func() bool {
+		return slices.ContainsFunc(modes.All(), func(d service.Degradation) bool { return d.Name == "record_damaged" })
+	}
+	return patrol.New(patrol.Config{Store: s, Repair: report, Repairing: repairing, Log: log})
 }
 
 const damageQueue = 64 // calls waiting for the loop that repairs
@@ -141,6 +155,7 @@ func (h repairHost) Repaired(key []byte, err error, left *session.CorruptError) 
 	switch {
 	case err == nil:
 		h.repairs.Add(1)
+		h.patrol.NoteRepair()
 		h.cfg.Log.Warn("record repaired", record)
 	case h.ctx.Err() == nil:
 		h.cfg.Log.Error("record not repaired", record, slog.Any("error", err))

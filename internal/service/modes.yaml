@@ -255,7 +255,7 @@ store_lost_commits:
   means: >-
     The disk lost acknowledged writes. What the core has is fetched.
   do: >-
-    Check the disk; ask clients about the last writes. The mode stays until the next start.
+    Check the disk; ask clients about the last writes. See [“After a reported loss”](../operate/monitoring.md#after-a-reported-loss) in the manual. The mode stays until the next start.
 high_water_unusable:
   means: >-
     The file `highwater` is damaged, and writes may have been lost.
@@ -308,7 +308,7 @@ feed_forked:
     Start all core nodes, so that a majority can decide. Look for two nodes with that name.
 record_damaged:
   means: >-
-    A record is damaged. It is fetched or rebuilt when it is read.
+    A record is damaged, and is being fetched or rebuilt. An edge is not `in_sync` meanwhile.
   do: >-
     Check the disk. If the mode stays, see [“Damage”](../operate/monitoring.md#damage) in the manual.
 file_damaged:

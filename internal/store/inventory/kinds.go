@@ -71,7 +71,7 @@ var Kinds = []Kind{
 	// What describes this copy of the store, and what the node has heard of addresses, of other nodes and of providers.
 	{Name: "notes", Fate: Remade, Keys: []string{"n/commit", "n/journal", "n/padding", "n/hidden/", "n/restored/", "n/unheard", "n/erased/", "n/filled", "n/backup"},
 		Paths: []string{"encryption", "encryption.new", "identity", "lock", "membership", "membership.new", "peers", "trust/api", "trust/nats", "trust/seen", "trust/dismissal", "trust/provider-*.json",
-			"restoring-*", OrderFile}},
+			"restoring-*", "verify-*", OrderFile}},
 }
 
 // OfKey returns the kind of a record of the store. It reports false for a record under [NodeKeys] that no kind lists;
