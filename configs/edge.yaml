@@ -83,6 +83,11 @@ history: 0s
 # See docs/operate/edges.md.
 file_cache: 0
 
+# Without a core: whether expired sessions and replaced values are deleted once no change feed
+# needs them: always, never or auto. With auto they are, unless the store has had a core or a
+# release before 0.9.0. An edge with a core follows the core. See docs/operate/sizing.md.
+free_expired: auto
+
 # Whether the node keeps the records that make a search fast. With off a search still works,
 # but reads the messages themselves. See docs/develop/search.md.
 search: "on"

@@ -26,7 +26,7 @@ const (
 )
 
 // copiedPrefixes are those of the records about spaces and the cluster that an increment has, all of them each time.
-var copiedPrefixes = []string{forksPrefix, session.VoucherPrefixAll, session.UnvouchedPrefixAll, clusterid.RecordKey, sweep.UpgradedKey,
+var copiedPrefixes = []string{forksPrefix, session.VoucherPrefixAll, session.UnvouchedPrefixAll, clusterid.RecordKey, sweep.UpgradedKey, sweep.AloneKey,
 	arbiter.StatementPrefix}
 
 // personalPrefixes are those of the records about the node that an increment has, all of them each time. The node makes

@@ -6,7 +6,6 @@ import (
 	"sync/atomic"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/storeread"
 	"github.com/causeway-sync/causeway/internal/sync/sweep"
 	"github.com/causeway-sync/causeway/protocol"
 )
@@ -18,16 +17,28 @@ type upgradeMark struct {
 	freeing protocol.Freeing // as configured at this node
 	update  func(context.Context, func(session.Tx) error) error
 
+	beganAlone  bool          // see [sweep.AloneKey]
 	coreFreeing atomic.Uint32 // the protocol.Freeing that an edge's core has told
 	known       atomic.Bool
 	stored      bool // belongs to the sweep, once the node is open
 }
 
-// load reads the mark from the store.
-func (m *upgradeMark) load(reads *storeReads) (err error) {
-	m.stored, err = storeread.Value(reads.View, sweep.Upgraded)
+// load reads the marks from the store, and brings that of [sweep.AloneKey] up to date by prepare.
+func (m *upgradeMark) load(reads *storeReads, prepare func(func(session.Tx) error) error) error {
+	var markedAlone bool
+	err := reads.View(func(r session.Reader) (err error) {
+		m.stored, err = sweep.Upgraded(r)
+		if err != nil {
+			return err
+		}
+		m.beganAlone, markedAlone, err = sweep.BeganAlone(r, m.role.Alone())
+		return err
+	})
 	m.known.Store(m.stored)
-	return err
+	if err != nil || markedAlone == m.beganAlone {
+		return err
+	}
+	return prepare(func(tx session.Tx) error { return sweep.MarkAlone(tx, m.beganAlone) })
 }
 
 // Upgraded reports whether the node knows that its cluster has run a release before 0.8.0.
@@ -53,12 +64,23 @@ func (m *upgradeMark) freesUnneeded() bool {
 	if core, ok := m.role.(CoreRole); ok {
 		return m.freeing.Allows(core.PeerHeard() && !m.Upgraded())
 	}
+	if m.role.Alone() {
+		return m.freeing.Allows(m.beganAlone)
+	}
 	return protocol.Freeing(m.coreFreeing.Load()).Allows(!m.Upgraded())
 }
 
-// keepsUntilAgreed tells the operator of an upgraded core why expired content stays. It is empty at all other nodes.
+// keepsUntilAgreed tells the operator of an upgraded core, or of an older edge without a core, why expired content stays. It is
+// empty at all other nodes.
 func (m *upgradeMark) keepsUntilAgreed() string {
-	if _, core := m.role.(CoreRole); !core || m.freeing != protocol.FreeInNewCluster || !m.Upgraded() {
+	if m.freeing != protocol.FreeInNewCluster {
+		return ""
+	}
+	if m.role.Alone() && !m.beganAlone {
+		return "expired sessions and replaced values stay on disk, because the store has had a core or a release before 0.9.0; " +
+			"to delete them, set `free_expired: always`, and to keep them, `free_expired: never`"
+	}
+	if !isCore(m.role) || !m.Upgraded() {
 		return ""
 	}
 	return "expired sessions and replaced values stay on disk, because the cluster has run a release before 0.8.0; " +

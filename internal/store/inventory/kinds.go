@@ -55,7 +55,7 @@ const searchKey = "n/search"
 // Kinds lists everything that a node stores. A path or a key belongs to the first kind that names it.
 var Kinds = []Kind{
 	{Name: Ops, Fate: Restored, Paths: []string{"db", "db-gen-?", "db-chosen", "journal-*", "highwater"},
-		Keys: []string{"n/age", "n/audit", "n/clock", "n/cluster", "n/core/", "n/decider/", "n/everywhere/", "n/foreign", "n/ids", "n/kinds", "n/labels", "n/migrations", "n/names",
+		Keys: []string{"n/age", "n/alone", "n/audit", "n/clock", "n/cluster", "n/core/", "n/decider/", "n/everywhere/", "n/foreign", "n/ids", "n/kinds", "n/labels", "n/migrations", "n/names",
 			"n/awaited/", "n/inplace", "n/keeps", "n/part", "n/relabel/", "n/replaced", "n/report/", "n/rules", "n/ticket", "n/upgraded", "n/vote/"}},
 	{Name: Files, Fate: Restored, Paths: []string{"files"}},
 	{Name: Trust, Fate: Restored, Paths: []string{"trust/records", "trust/tokens.json", "trust.restored-*"}},

@@ -71,6 +71,7 @@ var remakes = []struct {
 	{"y/", 3, deleteRecord},            // an answer kept for retries: they get the present state
 	{"n/stream/", 1, deleteRecord},     // the stream is read from its beginning
 	{"n/age", 1, deleteRecord},         // notices of sessions that are over tell it, nearly
+	{"n/alone", 1, writeEmpty},         // only its presence counts
 	{"n/hidden/", 1, deleteRecord},     // the sweep finds the session overdue again
 	{"n/guest/", 1, deleteRecord},      // the space is fetched again
 	{"n/report/", 1, deleteRecord},     // the edge tells it again

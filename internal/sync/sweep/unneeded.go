@@ -25,8 +25,9 @@ type unneededRound struct {
 	waits deletionWaits // of the sessions that this round has left
 }
 
-// forgetUnneeded forgets the expired sessions that no edge and no change feed needs. Only core nodes do that. A session that
-// waits keeps the time of its notice, so edges that are never connected at the same time still let it go.
+// forgetUnneeded forgets the expired sessions that no edge and no change feed needs. An edge leaves that to its core, if
+// it has one. A session that waits keeps the time of its notice, so edges that are never connected at the same time still
+// let it go.
 func (s *Sweep) forgetUnneeded() {
 	if !s.frees || s.CoreRetention != nil {
 		return
