@@ -25,13 +25,12 @@ func Exceptions() []Exception {
 }
 
 var (
-	retryUndoesClearing = Exception{"retry-undoes-clearing", "A retry brought back a write that a clearing had removed."}
-	erasureTrustsDates  = Exception{"erasure-by-label-trusts-dates", "An erasure by label spared a session, because a wrong clock had dated the label later."}
+	erasureTrustsDates = Exception{"erasure-by-label-trusts-dates", "An erasure by label spared a session, because a wrong clock had dated the label later."}
 )
 
 // KnownIssues returns the faults of the product that a run recognises. Each has a row with its name in
 // docs/reference/known-issues.md. A run counts these faults in [Result.Issues], and goes on to look for unknown ones.
-func KnownIssues() []Exception { return []Exception{retryUndoesClearing, erasureTrustsDates} }
+func KnownIssues() []Exception { return []Exception{erasureTrustsDates} }
 
 // tally has the cases to which each exception was applied, by the name of the exception. An oracle may meet one case many times.
 type tally map[string]map[string]bool

@@ -16,20 +16,17 @@ import (
 type mixedLog struct {
 	applied  map[*ledger.Write]bool // the writes of the ops
 	keys     map[string]bool        // of those ops
-	again    map[string]bool        // the requests, by key, that were written again after a clearing
 	standIns map[vclock.Dot]bool    // the ops that were given up
 	stored   []string               // the markers in the ops
 }
 
 func (n *node) mixedLog() *mixedLog {
-	l := &mixedLog{applied: map[*ledger.Write]bool{}, keys: map[string]bool{}, again: map[string]bool{}, standIns: map[vclock.Dot]bool{}}
+	l := &mixedLog{applied: map[*ledger.Write]bool{}, keys: map[string]bool{}, standIns: map[vclock.Dot]bool{}}
 	n.eachOp("default", func(op *session.Op, rec *session.Record) {
 		if op.StandsIn() {
 			l.standIns[op.Dot] = true
 		} else if op.Session == mixedName && rec.Slot != 0 {
-			key, _, _ := strings.Cut(op.ClientKey(), "/")
 			l.applied[n.w.ledger.WriteOf(hashOf(rec))], l.keys[op.ClientKey()] = true, true
-			l.again[key] = l.again[key] || op.Key != op.ClientKey()
 			l.stored = append(l.stored, mixedMarker.FindAllString(string(rec.Bytes), -1)...)
 		}
 	})
@@ -70,10 +67,6 @@ func (w *world) judgeMixed() {
 					}
 					if why := w.mayOutlive(marker, try, log); why != nil {
 						excused[q.key+marker] = why
-						continue
-					}
-					if log.again[requestOf(marker)] {
-						w.issues.add(retryUndoesClearing, marker)
 						continue
 					}
 					w.problem(removesWhatItSaw, n.lane, "%s has removed %s, which %s still has (shown: %v)", q.key, marker, n.lane, slices.Contains(shown, marker))

@@ -16,6 +16,7 @@ type Command struct {
 	Key            string // idempotency key, may be empty
 	KeyToo         string // another way to write Key: the command may be known under either
 	Request        Digest // of the request, when Key is set
+	Uncompared     bool   // Request is not compared with the digest that is stored under Key; see removedrequest.go
 	IfMatch        *vclock.Vector
 	IfMatchToo     *[]vclock.Vector // further versions that match; a pointer, so that commands stay comparable
 	Do             Action
@@ -29,7 +30,7 @@ type Command struct {
 	Rewrite *Rewrite
 	// ByName lets the command go to the session that continues this one, if this one was cleared since the name was looked up.
 	ByName bool
-	// Retold says that the messages may have been said before, so they may name files that the node lacks.
+	// Retold says that the messages may have been said before, so they may have cleared ids, and name files that the node lacks.
 	Retold bool
 	// Lasting is [Op].Lasting.
 	Lasting bool

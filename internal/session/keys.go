@@ -26,6 +26,8 @@ const (
 	RecCounter     = 'n' // + path
 	RecSet         = 'e' // + path
 	RecCleared     = 'C' // see Cleared
+	RecClearedID   = 'U' // + id: the clearing that removed the message, see removedid.go
+	RecNamedLost   = 'V' // + id: removals and redactions that had seen only a missing put, see losttry.go
 	RecTombstone   = 'D' // + id: the compaction that removed the message
 	RecWithdrawn   = 'R' // + id, see Source.Redactions
 	RecExpired     = 'X' // + slot, see Scrub

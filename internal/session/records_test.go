@@ -94,7 +94,7 @@ const (
 // lookups are kinds of records that only help to find others.
 var lookups = map[byte]bool{
 	session.RecMessage: true, session.RecKey: true, recEpoch: true, recCallID: true, recResults: true, session.RecUnknown: true,
-	session.RecSystem: true, session.RecPin: true, session.RecWithdrawn: true,
+	session.RecSystem: true, session.RecPin: true, session.RecWithdrawn: true, session.RecClearedID: true,
 	session.RecSkip: true, session.RecContested: true, session.RecAsking: true,
 	'W': true, // what clients had seen. It decides only the listing, and digests have the order of the tree
 }

@@ -19,10 +19,10 @@ class Excuse(Enum):
         "integrate/openai.md",
         "During a takeover, the node stores each question and answers 409 taken_over.",
     )
-    ONLY_RETRY_SAW = Ground(
-        "only the retry of a removal had seen a write",
+    RETRY_MEETS_VALUE = Ground(
+        "only the retry of a write had seen the value that it replaces",
         SESSIONS,
-        "After the sync, both attempts count as one write, made at the time of the first.",
+        "A retry does not replace a value that was written after the first attempt, but is listed under conflicts.",
     )
     NAME_USED_AGAIN = Ground(
         "an erasure met a write to another session of the name",
@@ -102,7 +102,6 @@ class Excuse(Enum):
 KNOWN_ISSUES = {
     Excuse.UNKNOWN_COPY: "removal-misses-moved-copy",
     Excuse.FORK_IN_CUT: "deleted-response-stays-in-copy",
-    Excuse.ONLY_RETRY_SAW: "retried-clearing-spares-message",
     Excuse.LATER_LABEL: "concurrent-label-vanishes",
 }
 KNOWN_ISSUES_PAGE = "reference/known-issues.md"

@@ -118,8 +118,8 @@ def outcome(mark: str, tries: list[Step], r: Step, how: str) -> Fate:
         return how
     seen = any(r.saw(w) for w in tries)
     earlier = [e for e in s.done if e.original is r.original and e.n < r.n and not e.idle and not r.saw(e)]
-    if seen and not all(any(e.saw(w) for w in tries) for e in earlier):
-        return Excuse.ONLY_RETRY_SAW
+    if how in ("overwrite", "last wins") and seen and not all(any(e.saw(w) for w in tries) for e in earlier):
+        return Excuse.RETRY_MEETS_VALUE
     if how == "erase":
         return how if seen and not r.beside(tries) else outcome_in_other_session(tries, r)
     if kind == "edit" and not seen and how != "overwrite":  # a concurrent edit is removed with its message
@@ -192,13 +192,12 @@ def is_late_copy(retry: Step) -> bool:
 
 
 def key_is_free(retry: Step) -> bool:
-    """Whether the site has seen a plain clear, an expiry or an erasure of one of the latest attempts."""
+    """Whether the site has seen an expiry or an erasure of one of the latest attempts. Both can delete the key."""
     known = [e for e in retry.script.done if retry.saw(e) and not e.idle]
 
     def frees(r: Step, attempt: Step) -> bool:
-        if r.does("erase") or r.does("expire"):
-            return r is not attempt and (not attempt.saw(r) or is_pending(r, attempt))
-        return r.does("clear") and (r.original.op != "replace" or attempt.original.asks_model) and r.saw(attempt)
+        ends = r.does("erase") or r.does("expire")
+        return ends and r is not attempt and (not attempt.saw(r) or is_pending(r, attempt))
 
     attempts = [e for e in known if e.original is retry.first]
     return any(frees(r, a) for r in known for a in attempts if not any(later.saw(a) for later in attempts))

@@ -41,10 +41,10 @@ MISTAKES = [
         "a refused call changes messages",
     ),
     Mistake(
-        Excuse.ONLY_RETRY_SAW,
-        "chat 0: 0A append, 1C append, 1A clear, 1C retry 1",
-        show(0, "messages"),
-        CLEARED + "messages",
+        Excuse.RETRY_MEETS_VALUE,
+        "chat 0: 0A append, 1C patch 1, 1A patch 2, 1C retry 1",
+        hide(0),
+        "lost: message",
     ),
     Mistake(
         Excuse.NAME_USED_AGAIN, "chat 0: 0A append, 1A erase, 1A append, 1B erase_label", show(0, "messages"), ERASED

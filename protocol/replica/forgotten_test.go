@@ -147,8 +147,8 @@ func TestLateRemovals(t *testing.T) {
 		}
 		core.pull(away, 100)
 		core.purge()
-		for _, do := range c.then {
-			away.must("s", do, "")
+		for i, do := range c.then {
+			away.must("s", do, string(rune('a'+i))) // with a new key, a cleared id can be used again
 		}
 		other.must("s", say("concurrent"), "")
 		core.pull(away, 100)

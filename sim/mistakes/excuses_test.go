@@ -50,7 +50,7 @@ var aimedRuns = []aimed{
 		"retry-told-again", "testdata/found/seed-1798492003102.yaml", 1798492003102},
 	{"slot_lapsed", "reference/sessions.md", "The core has granted the call, and its streams are replaced before the claim has arrived",
 		"slot-race-won-by-both", "mistakes/testdata/excuses/claims.yaml", 9},
-	{"", "reference/sessions.md", "A message that you retry afterwards is written again, unless it",
+	{"", "reference/sessions.md", "A retry never brings back what a clearing has taken.",
 		"removal-leaves-values", "mistakes/testdata/excuses/mixed-retries.yaml", 4},
 	{"", exceptions, "**Erased sessions stay erased,**", "excuse-erased-read-from-cache", "scenarios/erase-during-a-cut.yaml", 1},
 	{"", exceptions, "Redacted and cleared content [then leaves the disks]",

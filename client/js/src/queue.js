@@ -153,7 +153,7 @@ export class Queue {
 
   /**
    * Whether another client has finished the write. The client that took a write repeats it to get the answer. It must not do
-   * so after a clearing, because nodes have then forgotten the key.
+   * so after a clearing, because nodes may then refuse the key.
    * @param {any} write
    */
   finished(write) {

@@ -224,7 +224,8 @@ func TestClearingTakesTheRecord(t *testing.T) {
 	t.Parallel()
 	a, b := twoSites(t)
 	a.Do("s", session.ClearSession{})
-	propose(a, "m", "c", "2")
+	a.Retry("s", "new", session.Append{Messages: []session.Draft{calling("m", "c")}})
+	a.Do("s", step(session.StepAsk, "c", "2"))
 	b.Do("s", step(session.StepApprove, "c", "")) // of the call that was cleared
 	enginetest.SyncAll(a, b)
 	wantRecord(b, `m/c2 waiting`)

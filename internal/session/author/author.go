@@ -42,9 +42,6 @@ func Run(tx session.Tx, env build.Env, cmd session.Command) (session.Written, er
 		cmd.Session, m, err = session.Continuation(tx, cmd.Space, cmd.Session, m)
 	}
 	if err == nil {
-		err = (&session.Source{Reader: tx, Space: cmd.Space, Session: cmd.Session, Head: m}).RefuseGuess(&cmd)
-	}
-	if err == nil {
 		err = checkStale(tx, env, &cmd, m)
 	}
 	if err != nil {

@@ -75,6 +75,10 @@ func (w *author) free(id string, fresh map[string]bool) error {
 	if err == nil && !taken {
 		taken, err = w.source().Compacted(id)
 	}
+	// Only a new key tells a new message from the retry of a cleared one. The node's own APIs tell them by other means.
+	if err == nil && !taken && w.Cmd.Key == "" && w.Cmd.Rewrite == nil && !w.Cmd.Retold {
+		taken, err = w.source().WasRemoved(id)
+	}
 	if err == nil && (taken && !w.again || fresh[id]) {
 		err = fmt.Errorf("message %s: %w", id, session.ErrMessageExists)
 	}

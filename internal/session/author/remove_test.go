@@ -90,7 +90,7 @@ func TestClaimsAcrossClearings(t *testing.T) {
 	a.Do("s", session.Append{Messages: []session.Draft{call}})
 	first := after(a)
 	a.Do("s", session.ClearSession{})
-	a.Do("s", session.Append{Messages: []session.Draft{call}})
+	a.Retry("s", "new", session.Append{Messages: []session.Draft{call}})
 	b.PullAll(a)
 	if err := a.Rewrite("s", "", nil, call); err != nil {
 		t.Fatal(err)

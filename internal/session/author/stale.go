@@ -7,7 +7,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/build"
 	"github.com/causeway-sync/causeway/internal/session/erase"
-	"github.com/causeway-sync/causeway/vclock"
 )
 
 // A write that has waited at its client is treated like an offline edge's write. An erasure covers the write if the write
@@ -90,7 +89,7 @@ func checkEarlierSessions(r session.Reader, w *delayedWrite, cmd *session.Comman
 		case m == nil || m.Gone() || !m.Opened():
 			continue
 		}
-		if retried && m.Expired() && addsContent(cmd) {
+		if retried && cmd.Key != "" && m.Expired() && addsContent(cmd) {
 			earlier := session.Source{Reader: r, Space: cmd.Space, Session: id, Head: m}
 			if err := checkNotIn(&earlier, cmd); err != nil {
 				return err
@@ -106,14 +105,9 @@ func checkEarlierSessions(r session.Reader, w *delayedWrite, cmd *session.Comman
 	return nil
 }
 
-// checkNotIn refuses a command of which an expired session has an attempt.
+// checkNotIn refuses a command whose key an expired session has.
 func checkNotIn(expired *session.Source, cmd *session.Command) error {
-	key, _, err := expired.LastUseFor(cmd)
-	if key == "" || err != nil {
-		return err
-	}
-	// A stub does not tell whether the use was for this request. In that case the node fetches it, and asks again.
-	if _, err := expired.Head.CommandsAt(expired.Reader, expired.Space, expired.Session, key); err != nil {
+	if use, err := expired.LatestUse(cmd); len(use.Commands) == 0 || err != nil {
 		return err
 	}
 	return fmt.Errorf("the write is in an earlier session of the name: %w", session.ErrSessionExpired)
@@ -160,52 +154,4 @@ func addsContent(cmd *session.Command) bool {
 		session.CarryLate, session.Import, session.Checkpoint, session.PatchLabels, session.EraseLabel, session.EraseDue:
 	}
 	return false
-}
-
-// useKeys gives a command its stored idempotency keys. A clearing frees keys for new writes, but a late retry gets the
-// key of its first attempt, and so is replayed.
-func useKeys(src *session.Source, env build.Env, cmd *session.Command) error {
-	if cmd.Waited.Tried == 0 || src.Head == nil || !src.Head.WasCleared() || !addsContent(cmd) {
-		return src.UseStoredKeys(cmd)
-	}
-	key, attempts, err := src.LastUseFor(cmd)
-	if err != nil {
-		return err
-	}
-	w, err := delayedWriteOf(src.Reader, env, cmd)
-	if err != nil {
-		return err
-	}
-	late, err := clearedSince(src, w, attempts)
-	if err != nil {
-		return err
-	}
-	if !late {
-		return src.UseStoredKeys(cmd)
-	}
-	cmd.Key, cmd.KeyToo = key, ""
-	return nil
-}
-
-// clearedSince reports whether clearings have seen one of the ops, and all of those were made after the write's first attempt.
-func clearedSince(src *session.Source, w *delayedWrite, ops []vclock.Dot) (cleared bool, _ error) {
-	all, err := src.Cleared()
-	if err != nil || !slices.ContainsFunc(ops, all.Reset.Covers) {
-		return false, err
-	}
-	for slot := src.Head.Removals.Slot; slot > 0; slot-- {
-		op, err := src.OpInSlot(slot)
-		if err != nil || op.Dot == ops[0] {
-			return cleared, err
-		}
-		x, removes := op.Body.(session.Remove)
-		if !removes || x.Scope < session.AllCleared || !slices.ContainsFunc(ops, op.Deps.Covers) {
-			continue
-		}
-		if !w.triedBefore(op.Dot, op.Made()) && !w.mayHaveMade(ops, &op) {
-			return false, nil
-		}
-		cleared = true
-	}
-	return cleared, nil
 }

@@ -33,9 +33,8 @@ func TestWriteThatHasWaited(t *testing.T) {
 		"cleared":                  {steps{open}, steps{say, wipe}, say, nil, true},
 		"cleared twice":            {steps{open}, steps{say, wipe, wipe}, say, nil, true},
 		"never seen":               {steps{open}, steps{wipe}, say, nil, false},
-		"id used again":            {steps{open, say, wipe}, nil, say, nil, false},
-		"id used again, not seen":  {steps{open, say, wipe}, steps{wipe}, say, nil, false},
-		"id used again, cleared":   {steps{open, say, wipe}, steps{say, wipe}, say, nil, true},
+		"key used again":           {steps{open, say, wipe}, nil, say, session.ErrKeyReused, false},
+		"key used again, not seen": {steps{open, say, wipe}, steps{wipe}, say, session.ErrKeyReused, false},
 		"expired":                  {steps{open}, steps{say, expire, open}, say, nil, true},
 		"expired, other labels":    {steps{open}, steps{say, expire, openPlain}, say, session.ErrSessionExpired, false},
 		"expired, never seen":      {steps{open}, steps{expire, openPlain}, say, nil, false},
@@ -107,9 +106,10 @@ func TestFastClockElsewhereLosesNoNewWrite(t *testing.T) {
 	for name, test := range map[string]struct {
 		removal, write session.Action
 		key            string
+		want           error
 	}{
-		"cleared": {session.ClearSession{}, say, "k"},
-		"erased":  {session.EraseSession{Earlier: true}, session.OpenSession{Renew: true}, "new"},
+		"cleared": {session.ClearSession{}, say, "k", session.ErrKeyReused}, // and not answered as a retry
+		"erased":  {session.EraseSession{Earlier: true}, session.OpenSession{Renew: true}, "new", nil},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -123,7 +123,7 @@ func TestFastClockElsewhereLosesNoNewWrite(t *testing.T) {
 			r.Do("s", test.removal)
 			r.Wall += 1100
 			w, err := r.Try(session.Command{Session: "s", Key: test.key, Do: test.write, Waited: session.Waited{Age: time.Second, Tried: time.Second}})
-			if err != nil || w.Replayed {
+			if !errors.Is(err, test.want) || w.Replayed {
 				t.Errorf("a write that was made after the removal: %v, replayed %t", err, w.Replayed)
 			}
 		})
@@ -156,8 +156,8 @@ func TestVersionDecidesBeforeClocks(t *testing.T) {
 		"the same without a version":       {steps{open, byLabel, open}, nil, fast, wait, false, nil, false},
 		"back, and the client's clock ran": {steps{open, byLabel, open}, nil, 0, hour, true, nil, false},
 		"name open, the client's ran":      {steps{open, byName, open}, nil, 0, hour, true, nil, false},
-		"id used after a clearing":         {steps{open, say, wipe}, nil, fast, wait, true, nil, false},
-		"id used, clearing in the future":  {steps{open, say, wipe}, nil, hour, wait, true, nil, false},
+		"key used after a clearing":        {steps{open, say, wipe}, nil, fast, wait, true, session.ErrKeyReused, false},
+		"key used, clearing in the future": {steps{open, say, wipe}, nil, hour, wait, true, session.ErrKeyReused, false},
 		"retry, clearing in the future":    {steps{open}, steps{say, wipe}, hour, wait, true, nil, true},
 		"name erased in the future":        {steps{open}, steps{byName, open}, hour, wait, true, session.ErrSessionErased, false},
 		"name erased in the past":          {steps{open}, steps{byName, open}, -hour, wait, true, session.ErrSessionErased, false},

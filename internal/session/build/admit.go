@@ -15,8 +15,12 @@ func Replay(r session.Reader, cmd *session.Command, m *session.Head) (w session.
 		return session.Written{}, false, false, nil
 	}
 	used := false
+	src := session.Source{Reader: r, Space: cmd.Space, Session: cmd.Session, Head: m}
 	for _, key := range session.IdempotencyKeys(cmd) {
 		list, err := m.CommandsAt(r, cmd.Space, cmd.Session, key)
+		if err == nil && m != nil {
+			err = src.MatchRemoved(cmd, list)
+		}
 		if err != nil {
 			return session.Written{}, false, false, err
 		}
@@ -32,8 +36,7 @@ func Replay(r session.Reader, cmd *session.Command, m *session.Head) (w session.
 				continue
 			}
 			w, err = Replayed(r, cmd.Space, c)
-			src := session.Source{Reader: r, Space: cmd.Space, Session: cmd.Session, Head: m}
-			for i := 0; i < len(w.Ops) && err == nil && m != nil && m.HasRemovals(); i++ {
+			for i := 0; i < len(w.Ops) && err == nil && m != nil && m.MayHaveRemoved(); i++ {
 				w.Ops[i], err = src.Remains(w.Ops[i])
 			}
 			return w, err == nil, false, err

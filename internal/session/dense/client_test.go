@@ -66,6 +66,7 @@ func (w *world) send(n *node, r *request) {
 		cmds[0].Rewrite = new(*cmds[0].Rewrite)
 	}
 	session.JoinRewrites(cmds)
+	w.checkGuessIsNotConfirmed(n, r, cmds)
 	answer, err := n.write(cmds...)
 	isInvalid := errors.Is(err, session.ErrInvalid) && r.kind != "say-any" // that step draws invalid messages too
 	if errors.Is(err, session.ErrCorrupt) || errors.Is(err, conflict.ErrNotInTimeline) || isInvalid {
@@ -80,6 +81,7 @@ func (w *world) send(n *node, r *request) {
 	w.checkClaimIsFirst(n, ops)
 	w.checkClaimIsApproved(n, ops)
 	w.checkRetryWritesNothing(n, r, ops)
+	w.noteCleared(n, r, ops)
 	r.tries++
 	if r.tries == 1 && !r.sharesKey && answer.Session == id {
 		w.checkEffect(n, r)
@@ -108,8 +110,8 @@ func (w *world) noteSeen(n *node, r *request, ops []session.Op, version vclock.V
 	}
 }
 
-// keepsKeys reports whether each idempotency key stands for one request for ever. A clearing releases keys.
-func (w *world) keepsKeys() bool { return !w.plan.has("clear", "rewrite", "renew", "reuse-key") }
+// keepsKeys reports whether each idempotency key stands for one request.
+func (w *world) keepsKeys() bool { return !w.plan.has("reuse-key") }
 
 func (w *world) checkRetryWritesNothing(n *node, r *request, ops []session.Op) {
 	w.law = "a node that knows a request does not carry it out again"

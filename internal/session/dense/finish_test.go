@@ -32,6 +32,7 @@ func (w *world) finish() {
 	w.checkAllIsApplied(all)
 	w.checkListedBehindAllThatWasSeen()
 	w.checkRetriesAreOneMessage()
+	w.checkClearedStaysCleared()
 
 	w.Logf("all nodes sweep; a late node gets the ops from a, and b rebuilds the session")
 	w.law = "no step fails"
@@ -127,7 +128,7 @@ func (w *world) checkListedBehindAllThatWasSeen() {
 
 func (w *world) checkRetriesAreOneMessage() {
 	w.law = "the tries of a request make one message"
-	if !w.keepsKeys() {
+	if !w.keepsKeys() || w.plan.has("rewrite") { // a new history says an earlier word again
 		return
 	}
 	said := map[string]bool{}

@@ -108,6 +108,9 @@ func (n *node) write(cmds ...session.Command) (answer writes.Answer, err error) 
 	if len(cmds) == 1 { // only a single write gets a full answer, which the node keeps for its retries
 		write = func(cmd session.Command) (writes.Answer, error) { return writes.WriteIn(n.Tx, n.replica, n.now, cmd) }
 	}
+	if len(cmds) > 1 {
+		n.must(session.MarkUncompared(n.Tx, cmds))
+	}
 	for _, cmd := range cmds {
 		last := n.last(n.Origin)
 		answer, err = write(cmd)

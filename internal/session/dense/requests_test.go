@@ -176,7 +176,9 @@ func (in input) put() []session.Command {
 	if in.arg == 10 {
 		draft.Content = []byte(`"the same"`)
 	}
-	return appendOf(draft)
+	cmds := appendOf(draft)
+	cmds[0].Retold = in.arg != 9 // so the node takes a cleared id also without an idempotency key
+	return cmds
 }
 
 // importOld imports a message of such an id, which was said before the history began.

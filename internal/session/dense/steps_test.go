@@ -25,6 +25,7 @@ var events = map[string]func(w *world, n *node, arg int){
 	"sweep": func(w *world, n *node, _ int) {
 		w.sweep(n)
 		w.checkSweepHasEmptied(n)
+		w.checkNoRetryOutlastsItsRemoval(n)
 	},
 	"free": func(w *world, n *node, _ int) { w.freeReplacedValues(n) },
 	// The clock is up to a second ahead, and may be trusted less.

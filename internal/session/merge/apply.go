@@ -211,6 +211,9 @@ func (a *applier) apply() error {
 		if err == nil {
 			err = a.reduceOnArrival(known)
 		}
+		if err == nil {
+			err = a.noteLostTries()
+		}
 		if err != nil {
 			return err
 		}

@@ -62,6 +62,9 @@ func (a *applier) applyRemove(x *session.Remove) error {
 	} else {
 		err = a.clear(x, &note)
 	}
+	if err == nil && (x.Scope == session.AllReplaced || x.Scope == session.AllCleared) {
+		err = session.NoteClearedIDs(a.Tx, a.Op, x.Messages)
+	}
 	switch {
 	case err != nil || note.From > note.To:
 		return err

@@ -188,7 +188,7 @@ func (im *importer) source() *session.Source {
 
 // keyOf returns the idempotency key for the import of the named op.
 func (im *importer) keyOf(name string) (string, error) {
-	return im.source().StoredKey(session.ImportedPrefix+name, session.Digest{})
+	return im.source().ImportKey(session.ImportedPrefix + name)
 }
 
 // importedAs returns the imports of the named op since the session was last cleared.

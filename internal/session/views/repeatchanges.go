@@ -128,9 +128,6 @@ func KnownKey(r session.Reader, cmd session.Command) (bool, error) {
 		return false, nil
 	}
 	m, err := session.HeadAt(r, cmd.Space, cmd.Session)
-	if err == nil {
-		err = (&session.Source{Reader: r, Space: cmd.Space, Session: cmd.Session, Head: m}).UseStoredKeys(&cmd)
-	}
 	if err != nil {
 		return false, err
 	}

@@ -57,7 +57,7 @@ func TestRedactionSparesALaterMessageWithItsID(t *testing.T) {
 	t.Parallel()
 	a, _, _ := enginetest.Indexed(t)
 	say := func(content string) {
-		a.Do("s", session.Append{Messages: []session.Draft{{ID: "m", Role: "user", Content: []byte(content)}}})
+		a.Retry("s", content, session.Append{Messages: []session.Draft{{ID: "m", Role: "user", Content: []byte(content)}}})
 	}
 	a.Do("s", session.OpenSession{})
 	say(`"secret"`)

@@ -12,7 +12,7 @@ import (
 )
 
 // TestKeysInStubsAfterRemoval: a retry under the key of a message in a stub gets the answer that it gets at a node with
-// everything. It needs the core only if it was first tried before the removal.
+// everything. It needs the core only for the first answer to a cleared write.
 func TestKeysInStubsAfterRemoval(t *testing.T) {
 	t.Parallel()
 	type steps []session.Action
@@ -28,12 +28,12 @@ func TestKeysInStubsAfterRemoval(t *testing.T) {
 		want      error
 	}{
 		"tried before the clearing":           {cleared, time.Hour, session.Digest{}, true, true, nil},
-		"tried after the clearing":            {cleared, time.Second, session.Digest{}, false, false, nil},
-		"never tried":                         {cleared, 0, session.Digest{}, false, false, nil},
-		"another request before the clearing": {cleared, time.Hour, session.Digest{1}, true, false, nil},
-		"tried before the expiry":             {expired, time.Hour, session.Digest{}, true, false, session.ErrSessionExpired},
+		"tried after the clearing":            {cleared, time.Second, session.Digest{}, false, false, session.ErrKeyReused},
+		"never tried":                         {cleared, 0, session.Digest{}, false, false, session.ErrKeyReused},
+		"another request before the clearing": {cleared, time.Hour, session.Digest{1}, true, true, nil},
+		"tried before the expiry":             {expired, time.Hour, session.Digest{}, false, false, session.ErrSessionExpired},
 		"tried after the expiry":              {expired, time.Second, session.Digest{}, false, false, nil},
-		"another request before the expiry":   {expired, time.Hour, session.Digest{1}, true, false, nil},
+		"another request before the expiry":   {expired, time.Hour, session.Digest{1}, false, false, session.ErrSessionExpired},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -55,9 +55,6 @@ func TestKeysInStubsAfterRemoval(t *testing.T) {
 				if away {
 					withCore(p, core, func(tx session.Tx) error {
 						got, err = writes.WriteIn(tx, p.Rep, p.Moment(), retry)
-						if errors.Is(err, session.ErrSessionExpired) {
-							return nil
-						}
 						return err
 					})
 				}

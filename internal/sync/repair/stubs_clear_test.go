@@ -58,7 +58,9 @@ func TestClearingBesideStubs(t *testing.T) {
 			for _, do := range actions {
 				thin.Must("s", do)
 			}
-			if _, err := thin.Write(numbered("s", 4)); err != nil {
+			again := numbered("s", 4)
+			again.Key = "new"
+			if _, err := thin.Write(again); err != nil {
 				t.Fatal(err)
 			}
 			core.Must("s", session.EditMessage{ID: "m6", Content: long("edited")})

@@ -262,7 +262,7 @@ func answerDocument(tx session.Tx, cmd session.Command, w session.Written) (_ *s
 		return nil, false, nil
 	}
 	if w.Replayed {
-		kept, err := StoredAnswer(tx, cmd.Space, cmd.Session, cmd.Key)
+		kept, err := answerUnlessCleared(tx, cmd, w)
 		if err != nil {
 			return nil, false, err
 		}
@@ -289,4 +289,18 @@ func answerDocument(tx session.Tx, cmd session.Command, w session.Written) (_ *s
 		return doc, false, nil
 	}
 	return doc, false, KeepAnswer(tx, cmd.Space, cmd.Session, cmd.Key, b)
+}
+
+// answerUnlessCleared is [StoredAnswer] for a retry. It returns nil if the first try was cleared or freed, because the stored
+// answer may still show that content.
+func answerUnlessCleared(r session.Reader, cmd session.Command, w session.Written) ([]byte, error) {
+	m, err := session.HeadAt(r, cmd.Space, cmd.Session)
+	if m == nil || err != nil {
+		return nil, err
+	}
+	cleared, err := (&session.Source{Reader: r, Space: cmd.Space, Session: cmd.Session, Head: m}).Cleared()
+	if err != nil || cleared.Seen.Covers(w.Ops[0].Dot) || session.IsHollow(&w.Ops[0]) {
+		return nil, err
+	}
+	return StoredAnswer(r, cmd.Space, cmd.Session, cmd.Key)
 }

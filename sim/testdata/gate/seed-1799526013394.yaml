@@ -1,4 +1,4 @@
-# known-issue retry-outlasts-removal-of-lost-try: a removal takes what it saw, and nothing else
+# Found: a retry outlasted the removal of its message, because the only copies of the first try were lost.
 drawn: true
 name: ""
 shows: ""

@@ -1,5 +1,4 @@
 # Two cut-off sites retry requests to a session that is cleared now and then.
-# known-issue retry-undoes-clearing
 length: 1m
 mixed: 150
 nodes: {cores: 1, edges: [till, desk]}
