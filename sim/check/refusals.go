@@ -71,7 +71,7 @@ func (ix *index) reason(call int, c *Call) (known bool, against string) {
 		redacts := func(o *Call) bool { return o.Do == Redact && slices.Contains(names, o.Target) }
 		return true, unless(s.asked(call, c.End, redacts), "nobody redacted it")
 	case "idempotency_key_reused":
-		return true, unless(s.reuses(call, c), "no other request has its key")
+		return true, unless(s.reuses(call, c) || s.retriesCleared(call, c), "no other request has its key")
 	case "version_moved":
 		return true, unless(c.IfMatch != "" || ix.resetWithin(c.Node, c.Begin, c.End), "it has no condition")
 	case "text_not_found", "edit_outside_text", "text_full", "base_unknown", "base_too_old":
@@ -133,4 +133,18 @@ func (s *session) reuses(call int, c *Call) bool {
 	return c.Key != "" && slices.ContainsFunc(s.keyed[c.Key], func(r *request) bool {
 		return !slices.Contains(r.calls, int32(call))
 	})
+}
+
+// retriesCleared reports whether a call repeats an earlier one, whose writes a clearing may have seen.
+func (s *session) retriesCleared(call int, c *Call) bool {
+	if !s.asked(call, c.End, func(o *Call) bool { return c.Key != "" && o.Key == c.Key }) {
+		return false
+	}
+	var writes []int32
+	for _, r := range s.keyed[c.Key] {
+		for i := range r.many {
+			writes = append(writes, r.first+i)
+		}
+	}
+	return s.mayBeCleared(writes, c.End)
 }
