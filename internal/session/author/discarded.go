@@ -3,6 +3,7 @@ package author
 import (
 	"slices"
 
+	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/modelview"
 	"github.com/causeway-sync/causeway/internal/session/views"
@@ -12,11 +13,14 @@ import (
 // A regenerated answer or an edited question hides the branch that it replaces, but only while it stands beside that branch.
 // A client that compacts what a model was shown does not name the hidden branch. So the compaction removes that branch
 // too, or else a model would be shown the branch again.
+//
+// Nobody discards what somebody else has said. So the branch loses only the messages of those who wrote the turn in its place.
 
 // discarding finds the hidden branches that go with a compaction.
 type discarding struct {
 	views.Reading
 	replies map[string][]storedMessage // by the id of the parent
+	byID    map[string]*storedMessage
 	shown   func(slot uint64) bool
 	found   map[string]bool // by id
 }
@@ -25,7 +29,7 @@ type discarding struct {
 // lists what its client replaces or keeps, and gone reports whether the compaction removes such a message.
 func (c *clearing) findDiscarded(stored []storedMessage, named []string, gone func(id string) bool) (_ map[string]bool, err error) {
 	rw := c.cmd.Rewrite
-	d := discarding{Source: c.Source, replies: map[string][]storedMessage{}, found: map[string]bool{}}
+	d := discarding{Source: c.Source, replies: map[string][]storedMessage{}, byID: indexOf(stored), found: map[string]bool{}}
 	for _, msg := range stored {
 		d.replies[msg.parent] = append(d.replies[msg.parent], msg)
 	}
@@ -97,20 +101,99 @@ func (d *discarding) addReplacedBy(msg storedMessage) error {
 		if err != nil {
 			return err
 		}
-		if by.Replaces(&old) {
-			d.addBranch(sibling, by.Seen)
+		if !by.Replaces(&old) {
+			continue
+		}
+		turn, err := d.turnOf(msg, &by)
+		if err == nil {
+			err = d.addBranch(sibling, &turn)
+		}
+		if err != nil {
+			return err
 		}
 	}
 	return nil
 }
 
-// addBranch adds a message and the replies below it, as far as seen covers them. Nobody has discarded the others.
-func (d *discarding) addBranch(msg storedMessage, seen vclock.Vector) {
-	if d.found[msg.id] || !seen.Covers(msg.entry.Dot) {
-		return
+// newTurn is the turn of a message that has replaced a branch.
+type newTurn struct {
+	seen              vclock.Vector // by the author of that message
+	asking, answering views.Author  // if the turn lacks one of the two, the other one stands in
+}
+
+// turnOf finds the question of a regenerated answer, or the answer to an edited question.
+func (d *discarding) turnOf(msg storedMessage, by *views.Reply) (turn newTurn, err error) {
+	turn = newTurn{by.Seen, by.Author, by.Author}
+	wanted, author, next := modelapi.User, &turn.asking, d.parentOf
+	if by.Role == modelapi.User {
+		wanted, author, next = modelapi.Assistant, &turn.answering, d.lastReplyTo
+	}
+	visited := map[string]bool{} // two puts of one id can make a cycle of parents
+	for at := &msg; !visited[at.id]; {
+		visited[at.id] = true
+		if at, err = next(at); at == nil || err != nil {
+			return turn, err
+		}
+		reply, _, err := d.ReplyAt(at.slot)
+		if err != nil || reply.Role == wanted {
+			*author = reply.Author
+			return turn, err
+		}
+	}
+	return turn, nil
+}
+
+// parentOf returns nil at the root. The parent may stand before the messages that the compaction has listed.
+func (d *discarding) parentOf(msg *storedMessage) (*storedMessage, error) {
+	if parent := d.byID[msg.parent]; parent != nil || msg.parent == "" {
+		return parent, nil
+	}
+	at, found, err := session.LocateMessage(d.Reader, d.Space, d.Session, d.Head, msg.parent)
+	if !found || err != nil {
+		return nil, err
+	}
+	entry, err := session.LogEntryAt(d.Reader, d.Space, d.Session, at.Slot)
+	if err != nil {
+		return nil, err
+	}
+	op, _, err := session.OutlineAt(d.Reader, d.Space, entry.Shown)
+	put, _ := op.Body.(session.Put)
+	return &storedMessage{msg.parent, entry.Parent(&put), at.Slot, entry}, err
+}
+
+func (d *discarding) lastReplyTo(msg *storedMessage) (*storedMessage, error) {
+	replies := d.replies[msg.id]
+	if len(replies) == 0 {
+		return nil, nil
+	}
+	return &replies[len(replies)-1], nil
+}
+
+// discards reports whether a message below a replaced one, or that one itself, is by an author of the turn.
+func (t *newTurn) discards(msg *views.Reply) bool {
+	switch msg.Role {
+	case modelapi.Tool: // it goes with its call
+		return true
+	case modelapi.User: // if only the old message names its asker, the same actor may have written for somebody else
+		return t.asking.IsSamePerson(msg.Author) && (t.asking.Asker != "" || msg.Author.Asker == "")
+	}
+	return msg.Author.Actor == t.answering.Actor
+}
+
+// addBranch adds a message and the replies below it, as far as a turn has seen and discards them.
+func (d *discarding) addBranch(msg storedMessage, turn *newTurn) error {
+	if d.found[msg.id] || !turn.seen.Covers(msg.entry.Dot) {
+		return nil
+	}
+	old, _, err := d.ReplyAt(msg.slot)
+	if err != nil || !turn.discards(&old) {
+		return err
 	}
 	d.found[msg.id] = true
 	for _, reply := range d.replies[msg.id] {
-		d.addBranch(reply, seen)
+		if err := d.addBranch(reply, turn); err != nil {
+			return err
+		}
 	}
+	return nil
 }

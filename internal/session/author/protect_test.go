@@ -74,7 +74,7 @@ func TestProtectedImportIsNotBackdated(t *testing.T) {
 	r.Do("s", session.Append{Messages: []session.Draft{enginetest.Say("first")}})
 	old := session.ImportedMessage{
 		ID: "new", Role: "user", Parent: new("rule"), Content: []byte(`"second"`),
-		Record: session.MessageRecord{Said: session.Said{At: time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)}},
+		Record: session.MessageRecord{Said: session.Said{Actor: "tester", At: time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)}},
 	}
 	if _, err := r.Try(session.Command{Session: "s", Do: session.Import{Messages: []session.ImportedMessage{old}},
 		Protect: &session.Protection{Roles: []string{"user"}}}); err != nil {
