@@ -25,7 +25,7 @@ export function textOfId(id) {
 
 /**
  * The names that the session of an id may have. Usually that is the id alone, or else a hashed name alone. An id that is
- * nearly too long has both: a node cannot use its name again, so the hashed name follows once the session is over.
+ * nearly too long has both: a node would shorten its name to use it again, so the hashed name follows once the session is over.
  */
 export function namesOf(id) {
   if (UNFIT.test(id) || NUMBERED.test(id) || HASHED.test(id)) return [hashed(id)];

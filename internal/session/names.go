@@ -20,6 +20,9 @@ import (
 // Between the marks stands the name, in which each byte but letters, digits and
 // "._:-" is written as "~" and two hex digits. Nodes that do not know of this take
 // the second session for one of another name.
+//
+// A long name leaves no room for the marks and the number. Its later sessions are
+// stored and shown under its [ShortName], and the long name leads to them.
 const (
 	generationOpen = "n~~"
 	generationMark = "~~"
@@ -36,7 +39,7 @@ func CheckSessionName(s string) error {
 		return fmt.Errorf("session name %.60q is not UTF-8 text without control characters: %w", s, ErrInvalid)
 	}
 	stored := SessionOf(s, 0)
-	if name, generation, ok := parseGeneration(s); ok {
+	if name, generation, ok := parseGeneration(s); ok && len(SessionOf(name, 0)) <= MaxNameBytes {
 		stored = SessionOf(name, generation)
 	}
 	if n := len(stored); n > MaxNameBytes {
@@ -46,8 +49,17 @@ func CheckSessionName(s string) error {
 	return nil
 }
 
-// SessionOf returns the stored name of one generation of a name. The result may exceed [MaxNameBytes].
+// SessionOf returns the stored name of one generation of a name. For generation 0 the result may exceed [MaxNameBytes].
 func SessionOf(name string, generation uint64) string {
+	stored := markedName(name, generation)
+	if generation > 0 && len(stored) > MaxNameBytes {
+		return markedName(ShortName(name), generation)
+	}
+	return stored
+}
+
+// markedName is [SessionOf] without a bound on the length.
+func markedName(name string, generation uint64) string {
 	if _, _, marked := parseGeneration(name); generation == 0 && ValidName(name) && !marked {
 		return name
 	}
@@ -150,7 +162,7 @@ func RemakeNewest(tx Tx, key []byte) error {
 	}
 	name, _ := NameOf(first)
 	newest := uint64(0)
-	for session, err := range SessionsFrom(tx, space, strings.TrimSuffix(SessionOf(name, 1), "1")) {
+	for session, err := range SessionsFrom(tx, space, strings.TrimSuffix(markedName(name, 1), "1")) {
 		if err != nil {
 			return fmt.Errorf("find sessions of a name: %w", err)
 		}
@@ -167,7 +179,7 @@ func Locate(r Reader, space, name string) (string, error) {
 		return SessionOf(called, generation), nil
 	}
 	first := SessionOf(name, 0)
-	newest, err := NewestAt(r, space, first)
+	newest, err := NewestOfName(r, space, name)
 	if err != nil || newest == 0 {
 		return first, err
 	}
@@ -180,7 +192,7 @@ func ExactName(session string) string {
 	if session != name {
 		return session
 	}
-	return strings.TrimSuffix(SessionOf(name, 1), "1") + "0"
+	return strings.TrimSuffix(markedName(name, 1), "1") + "0"
 }
 
 // IsExact reports whether a client's name is one of [ExactName].
@@ -192,14 +204,14 @@ func IsExact(name string) bool {
 // ShownName returns the name that clients see: the session's name, or its [ExactName] if the name has a later session.
 func ShownName(r Reader, space, session string) (string, error) {
 	name, generation := NameOf(session)
-	newest, err := NewestAt(r, space, SessionOf(name, 0))
+	newest, err := NewestOfName(r, space, name)
 	if err != nil || generation >= newest {
 		return name, err
 	}
 	return ExactName(session), nil
 }
 
-// NextSession returns the stored name of the generation that follows a session. The result may exceed [MaxNameBytes].
+// NextSession returns the stored name of the generation that follows a session.
 func NextSession(session string) string {
 	name, generation := NameOf(session)
 	return SessionOf(name, generation+1)

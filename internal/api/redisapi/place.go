@@ -57,7 +57,7 @@ const shortKey = session.MaxNameBytes / 4
 // a name that is made of their beginning and a hash.
 func sessionName(key string) string {
 	if session.CheckSessionName(key) == nil && !session.IsExact(key) &&
-		(len(key) <= shortKey || len(session.SessionOf(key, 1)) <= session.MaxNameBytes-8) {
+		(len(key) <= shortKey || session.ReusableAsIs(key)) {
 		return key
 	}
 	sum := sha256.Sum256([]byte(key))

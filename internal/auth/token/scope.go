@@ -67,6 +67,11 @@ func (p pattern) matches(name string) bool {
 	return name == p.text
 }
 
+// matchesSession is [pattern.matches] for the name of a session. A long name also stands for its [session.ShortName].
+func (p pattern) matchesSession(name string) bool {
+	return p.matches(name) || !p.open && session.IsCalled(name, p.text)
+}
+
 // covers reports whether everything that q matches matches p.
 func (p pattern) covers(q pattern) bool {
 	if p.open {
@@ -225,7 +230,7 @@ func (s Scope) String() string {
 // space for session "".
 func (s Scope) Allows(r Right, space, name string) bool {
 	return s.Admin || slices.ContainsFunc(s.places, func(p place) bool {
-		return p.right >= r && p.space.matches(space) && (!p.inside || name != "" && p.session.matches(name))
+		return p.right >= r && p.space.matches(space) && (!p.inside || name != "" && p.session.matchesSession(name))
 	})
 }
 
@@ -234,7 +239,7 @@ func (s Scope) Allows(r Right, space, name string) bool {
 func (s Scope) Names(r Right, space, name, prefix string) bool {
 	return s.Admin || slices.ContainsFunc(s.places, func(p place) bool {
 		return p.right >= r && p.space.matches(space) &&
-			(!p.inside || p.session.matches(name) && strings.HasPrefix(p.session.text, prefix))
+			(!p.inside || p.session.matchesSession(name) && strings.HasPrefix(p.session.text, prefix))
 	})
 }
 

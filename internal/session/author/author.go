@@ -231,7 +231,7 @@ func (w *author) addLabels(labels map[string]string) ([]session.Body, error) {
 func one(body session.Body) []session.Body { return []session.Body{body} }
 
 // openAgain opens a name whose session may be over. An expired session is used again if that is possible. Otherwise the next
-// generation of the name is opened, unless the name is too long for one. A retry gets its first answer, as long as that is kept.
+// generation of the name is opened. A retry gets its first answer, as long as that is kept.
 func openAgain(tx session.Tx, env build.Env, cmd session.Command, m *session.Head, do *session.OpenSession) (session.Written, error) {
 	for m != nil && (m.Gone() || m.Expired()) {
 		known, err := views.KnownKey(tx, cmd)
@@ -245,12 +245,11 @@ func openAgain(tx session.Tx, env build.Env, cmd session.Command, m *session.Hea
 				return reuseExpired(tx, env, cmd, m, do)
 			}
 		}
-		next := session.NextSession(cmd.Session)
-		if known || len(next) > session.MaxNameBytes {
+		if known {
 			break
 		}
-		cmd.Session = next
-		if m, err = session.HeadAt(tx, cmd.Space, next); err != nil {
+		cmd.Session = session.NextSession(cmd.Session)
+		if m, err = session.HeadAt(tx, cmd.Space, cmd.Session); err != nil {
 			return session.Written{}, err
 		}
 	}
@@ -267,7 +266,7 @@ func checkPresent(cmd *session.Command, r session.Reader) error {
 		return nil
 	}
 	name, generation := session.NameOf(cmd.Session)
-	newest, err := session.NewestAt(r, cmd.Space, session.SessionOf(name, 0))
+	newest, err := session.NewestOfName(r, cmd.Space, name)
 	if err != nil || generation == newest {
 		return err
 	}

@@ -66,6 +66,9 @@ func Name(tx session.Tx, env build.Env, cmd *session.Command, m *session.Head) (
 // earlierSessions lists the earlier sessions of a name, back to the last erasure of the name.
 func earlierSessions(r session.Reader, space, sessionID string) (ids []string, err error) {
 	name, generation := session.NameOf(sessionID)
+	if name, err = session.LongName(r, space, name); err != nil {
+		return nil, err
+	}
 	for absent := 0; generation > 0 && absent < maxAbsent; {
 		generation--
 		m, err := session.HeadAt(r, space, session.SessionOf(name, generation))
@@ -83,7 +86,7 @@ func earlierSessions(r session.Reader, space, sessionID string) (ids []string, e
 		if err != nil {
 			return nil, err
 		}
-		if called, n := session.NameOf(id); called == name && 0 < n && n < generation {
+		if called, n := session.NameOf(id); session.IsCalled(called, name) && 0 < n && n < generation {
 			ids = append(ids, id)
 		}
 	}

@@ -130,7 +130,7 @@ func (l *Log) Select(name, label string) []*Entry {
 		switch {
 		case name != "":
 			erased, _ := session.NameOf(e.Session)
-			return erased != name
+			return !session.IsCalled(erased, name)
 		case label != "":
 			return e.Label != hash
 		}

@@ -20,8 +20,8 @@ HASHED = re.compile(r".{0,24}~[a-z2-7]{24}", re.DOTALL)  # is the session of ano
 def names_of(id: str) -> list[str]:
     """The names that the session of an id may have.
 
-    Usually that is the id alone, or else a hashed name alone. An id that is nearly too long has both: a node cannot use
-    its name again, so the hashed name follows once the session is over.
+    Usually that is the id alone, or else a hashed name alone. An id that is nearly too long has both: a node would
+    shorten its name to use it again, so the hashed name follows once the session is over.
     """
     if UNFIT.search(id) or NUMBERED.fullmatch(id) or HASHED.fullmatch(id):
         return [hashed(id)]
