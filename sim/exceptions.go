@@ -17,20 +17,19 @@ var (
 	feedResumed          = Exception{"feed_resumed", "A memory snapshot had brought back the origin of that feed, so a number may name two ops."}
 	receiptsNeverFit     = Exception{"receipts_never_fit", "An edge had lost ops of a space that it does not carry, or its clone wrote there. Its outbox stays."}
 	arrivalOrderRepaired = Exception{"arrival_order_repaired", "A bit had flipped in a space, so the order in which a node lists that space's ops proves nothing."}
+	sparedAndReported    = Exception{"spared_and_reported", "A wrong clock had dated a label after its erasure, and each node that shows the session names it in its report."}
 )
 
 // Exceptions returns all exceptions to the laws of the simulated world.
 func Exceptions() []Exception {
-	return []Exception{recordDamaged, sessionHarmed, coreLostFeed, coreLostSince, feedResumed, receiptsNeverFit, arrivalOrderRepaired}
+	return []Exception{recordDamaged, sessionHarmed, coreLostFeed, coreLostSince, feedResumed, receiptsNeverFit, arrivalOrderRepaired,
+		sparedAndReported}
 }
-
-var (
-	erasureTrustsDates = Exception{"erasure-by-label-trusts-dates", "An erasure by label spared a session, because a wrong clock had dated the label later."}
-)
 
 // KnownIssues returns the faults of the product that a run recognises. Each has a row with its name in
 // docs/reference/known-issues.md. A run counts these faults in [Result.Issues], and goes on to look for unknown ones.
-func KnownIssues() []Exception { return []Exception{erasureTrustsDates} }
+// At present there is none.
+func KnownIssues() []Exception { return nil }
 
 // tally has the cases to which each exception was applied, by the name of the exception. An oracle may meet one case many times.
 type tally map[string]map[string]bool

@@ -195,5 +195,14 @@ func printErasures(out io.Writer, reports []service.ErasureReport, nodes bool) e
 		printCells(w)
 		printNodes(w, reports[0].Regions, reports[0].Nodes)
 	}
-	return w.Flush()
+	var spared []string
+	for _, r := range reports {
+		spared = append(spared, r.NotCovered...)
+	}
+	if len(spared) == 0 {
+		return w.Flush()
+	}
+	printCells(w)
+	slices.Sort(spared) // all requests for one label name the same sessions
+	return cmp.Or(w.Flush(), printNotes(out, "NOT COVERED", slices.Compact(spared)))
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/refusal"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/erase"
 	"github.com/causeway-sync/causeway/internal/store/migrate"
 	"github.com/causeway-sync/causeway/internal/sync/completeness"
 	"github.com/causeway-sync/causeway/internal/sync/erasure"
@@ -109,6 +110,11 @@ func listErasures(r session.Reader, q service.ErasureQuery) (page service.Erasur
 		report.Session = e.Name()
 		if e.Session == "" {
 			report.LabelKey, report.LabelHash = e.Key, hex.EncodeToString(e.Label[:])
+			spared, err := erase.SparedByDates(r, q.Space, e.Label)
+			if err != nil {
+				return page, ask, err
+			}
+			report.NotCovered = service.SparedByDates(q.Space, spared)
 		} else if e.Cause != (vclock.Dot{}) {
 			report.Cause = e.Cause.String()
 		}

@@ -208,7 +208,9 @@ func tallySpace(r session.Reader, space string, ask service.TallyAsk, everywhere
 		one.Open, one.Finished = 1, false
 	}
 	if !due {
-		return one, latest, nil
+		spared, err := erase.SparedByDates(r, space, ask.Label)
+		one.NotCovered = service.SparedByDates(space, spared)
+		return one, latest, err
 	}
 	awaited, err := session.AwaitedNodes(r, space, ask.Label)
 	for _, node := range awaited {

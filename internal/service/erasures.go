@@ -44,6 +44,8 @@ type ErasureReport struct {
 	States   map[string]int  `json:"states" doc:"how many nodes are in each state"`
 	Regions  []ErasureRegion `json:"regions,omitempty"`
 	Nodes    []ErasureNode   `json:"nodes,omitempty" doc:"absent in a list"`
+
+	NotCovered []string `json:"not_covered,omitempty" doc:"the sessions that have the label, and that only their dates spare"`
 }
 
 // ErasureRegion says how far a region is with an erasure.

@@ -72,6 +72,21 @@ func (r *LabelReport) Describe() {
 	}
 }
 
+// maxSparedNamed bounds the sessions of one space that a report names. The rest is counted.
+const maxSparedNamed = 100
+
+// SparedByDates returns the lines of a report for the sessions of a space that only their dates spare from an erasure.
+func SparedByDates(space string, names []string) (lines []string) {
+	const why = "dated after the request by a node that did not know of it. Unless the person has come back, erase the label again"
+	for _, name := range names[:min(len(names), maxSparedNamed)] {
+		lines = append(lines, fmt.Sprintf("the session %q in %s, %s", name, space, why))
+	}
+	if more := len(names) - maxSparedNamed; more > 0 {
+		lines = append(lines, fmt.Sprintf("%s in %s, %s", plural(more, "further session"), space, why))
+	}
+	return lines
+}
+
 // OnlyTurns returns the text that follows a count of erased sessions. It says in how many shared sessions only the
 // person's turns are erased.
 func OnlyTurns(shared int) string {

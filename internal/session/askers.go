@@ -94,8 +94,9 @@ type Departure struct {
 
 // Departure returns what an erasure by a label takes from the session, or nil if the erasure takes the whole session. It does
 // so if no other asker is left, if the label is no asker's name, or if the application has named that person the owner.
+// An expired session counts like any other, because a write of another asker can revive it.
 func (m *Head) Departure(r Reader, space string, label Digest) (*Departure, error) {
-	if m == nil || !m.Visible() {
+	if m == nil || !m.Opened() || m.Gone() {
 		return nil, nil
 	}
 	d, values := &Departure{Leaving: m.AskersAmongOthers(label)}, m.labelValues()
@@ -123,11 +124,11 @@ func (m *Head) Departure(r Reader, space string, label Digest) (*Departure, erro
 		}
 		d.Keys = append(d.Keys, v.Key)
 		if stays(tags[i]) {
-			kept, err := underAskerKey(r, space, v, tags[i])
+			write, _, err := OutlineAt(r, space, v.Dot)
 			if err != nil {
 				return nil, err
 			}
-			d.Kept = append(d.Kept, kept)
+			d.Kept = append(d.Kept, nameAgain(&write, tags[i], v.Value))
 		}
 	}
 	slices.Sort(d.Keys)
@@ -137,8 +138,24 @@ func (m *Head) Departure(r Reader, space string, label Digest) (*Departure, erro
 
 // AskersAmongOthers returns the tags of the askers whom a label names. It returns nil if the label is no asker's name, or
 // if nobody else has asked in the session.
-func (m *Head) AskersAmongOthers(label Digest) (named []string) {
+func (m *Head) AskersAmongOthers(label Digest) []string {
 	values := m.labelValues()
+	named := askersNamed(values, label)
+	namesOther := func(v LabelValue) bool {
+		tag := tagOf(v, values)
+		return tag != "" && !slices.Contains(named, tag)
+	}
+	if named == nil || !slices.ContainsFunc(values, namesOther) && m.AllLabels()[SharedLabel] == "" {
+		return nil
+	}
+	return named
+}
+
+// AskersNamed returns the tags of the askers whom a label names, whether or not others have asked.
+func (m *Head) AskersNamed(label Digest) []string { return askersNamed(m.labelValues(), label) }
+
+// askersNamed returns the tags of the askers whom a label names among a session's values, or nil if it is no asker's name.
+func askersNamed(values []LabelValue, label Digest) (named []string) {
 	for _, v := range values {
 		if !slices.Contains(v.hashes(), label) {
 			continue
@@ -150,13 +167,6 @@ func (m *Head) AskersAmongOthers(label Digest) (named []string) {
 		if !slices.Contains(named, tag) {
 			named = append(named, tag)
 		}
-	}
-	namesOther := func(v LabelValue) bool {
-		tag := tagOf(v, values)
-		return tag != "" && !slices.Contains(named, tag)
-	}
-	if !slices.ContainsFunc(values, namesOther) && m.AllLabels()[SharedLabel] == "" {
-		return nil
 	}
 	return named
 }
@@ -239,15 +249,11 @@ func (m *Head) NamedSince(r Reader, space string, change Relabel) (since uint64,
 	return since, nil
 }
 
-// underAskerKey returns the change that writes a name again. The same erasures cover that write as the one that it repeats.
-func underAskerKey(r Reader, space string, v LabelValue, tag string) (Relabel, error) {
-	write, _, err := OutlineAt(r, space, v.Dot)
-	if err != nil {
-		return Relabel{}, err
-	}
+// nameAgain returns the change that writes an asker's name again. The same erasures cover that change as the write that it repeats.
+func nameAgain(write *Op, tag, name string) Relabel {
 	_, knew, _ := LabelsOf(write.Body)
-	knew.Listed, knew.Inherited = true, LabelledAt(&write)
-	return Relabel{Set: map[string]string{AskerKey(tag, v.Value): v.Value}, Knew: knew}, nil
+	knew.Listed, knew.Inherited = true, LabelledAt(write)
+	return Relabel{Set: map[string]string{AskerKey(tag, name): name}, Knew: knew}
 }
 
 // EscapesErasure reports whether a change of labels would take the session, or an asker's turns, away from an erasure that

@@ -104,6 +104,7 @@ func sampleOps() []session.Op {
 		session.Deadline{Never: true, Lifts: true}, session.Deadline{After: time.Second, OfKeys: true},
 		session.Remove{Scope: session.AllCleared, Partial: true},
 		session.Saw{Version: vclock.Of(vclock.Dot{Origin: "edge-3~cccccccc", Seq: 4}), Earlier: true, Of: vclock.Dot{Origin: "edge-2~aaaaaaaa", Seq: 9}},
+		session.Erase{Cause: ops[0].Dot, Askers: session.AskerTag("ann")},
 	} {
 		op := ops[1]
 		op.Dot.Seq, op.Body = vclock.Seq(len(ops)+1), body

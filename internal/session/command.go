@@ -167,8 +167,11 @@ func IdempotencyKeys(cmd *Command) []string {
 // stay.
 type ClearSession struct{}
 
-// CarryLate moves one batch of this node's late writes from a cleared session into the newest session of its name.
-type CarryLate struct{}
+// CarryLate moves one batch of this node's late writes from a cleared session into the newest session of its name. From an
+// erased session it moves the turns of other askers; see [OtherTurns].
+type CarryLate struct {
+	AllNodes bool // it also moves the turns that other nodes wrote
+}
 
 func (ClearSession) isAction() {}
 func (CarryLate) isAction()    {}

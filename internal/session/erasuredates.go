@@ -21,6 +21,15 @@ func (q *ErasureRequest) undated() ErasureRequest {
 	return undated
 }
 
+// Undated returns requests as they would be if no date could spare a write.
+func Undated(requests []ErasureRequest) []ErasureRequest {
+	undated := make([]ErasureRequest, len(requests))
+	for i := range requests {
+		undated[i] = requests[i].undated()
+	}
+	return undated
+}
+
 // SparedByFuture returns a request that spares one of the writes only because that write is dated after now, or nil. held is the
 // [LabelErasure.Held] with which the request would cover all such writes. A request of an earlier release may lack a key, and is
 // then left out, because it cannot be repeated.
@@ -54,10 +63,7 @@ func SparedByFuture(r Reader, requests []ErasureRequest, writes []Op, now uint64
 // check, no date spares them yet.
 func untilDatesChecked(r Reader, space string, label Digest, requests []ErasureRequest) ([]ErasureRequest, error) {
 	for _, err := range r.Scan(DueKey(space, DueArrived, label, ""), nil, false) {
-		for i := range requests {
-			requests[i] = requests[i].undated()
-		}
-		return requests, err
+		return Undated(requests), err
 	}
 	return requests, nil
 }

@@ -248,6 +248,7 @@ func (x *Erase) fields(c *wire.Codec) {
 	c.Bit(6, &x.Earlier)
 	c.Bit(7, &x.Implied)
 	c.Fixed64(8, &x.Request)
+	wire.Text(c, 9, &x.Askers, MaxLabels*(askerTagBytes+1))
 }
 
 func (*Expire) fields(*wire.Codec)     {}

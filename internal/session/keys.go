@@ -32,6 +32,7 @@ const (
 	RecWithdrawn   = 'R' // + id, see Source.Redactions
 	RecExpired     = 'X' // + slot, see Scrub
 	RecFile        = 'A' // + digest of a file's id, see FileRecord
+	recOtherTurns  = 'V' // in an erased session, see OtherTurns
 	RecUnknown     = 'u'
 	recAlone       = 'a' // never in a store: see PutAlone
 	recSettled     = 'O' // origins that have not written lately, see settled.go

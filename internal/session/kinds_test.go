@@ -72,7 +72,7 @@ func TestSpecificationKnowsEveryKind(t *testing.T) {
 // nameless are the fields of bodies that name neither a message nor an op elsewhere.
 var nameless = strings.Fields(`Open.Labels Open.Context.Path Put.ID Put.Role Put.Name Put.ToolCallID Set.Leaves.Path
 	Adjust.Changes.Path TextEdit.Name TextEdit.Edits.Ins Claim.By Claim.Call Claim.Tool Relabel.Set Relabel.Remove LabelErasure.Key
-	LabelErasure.Departed`)
+	LabelErasure.Departed Erase.Askers`)
 
 // What can name a message or an op is renamed with it, or is noted as nameless.
 func TestRenamingMeetsEveryField(t *testing.T) {

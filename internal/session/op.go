@@ -220,6 +220,9 @@ type Erase struct {
 	// Request is, with Cleared, a hash of the client's idempotency key and request; zero without a key. The key itself is on the
 	// opening of the next session, and is removed with that session.
 	Request uint64
+	// Askers has the [AskerTag] of the erased person if the session was hers only because nobody else was known to have asked
+	// there. The turns of other askers are then kept; see [OtherTurns]. Spaces separate several tags.
+	Askers string
 }
 
 // Unknown is a body of a later release: stored and forwarded, not applied.

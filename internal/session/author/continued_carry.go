@@ -63,6 +63,9 @@ func newestOfName(r session.Reader, space, sessionID string) (id string, m *sess
 
 // carryLate carries out a CarryLate. The last part also deletes the late writes.
 func carryLate(tx session.Tx, env build.Env, cmd session.Command, m *session.Head) (session.Written, error) {
+	if m != nil && m.ErasedOnRequest() {
+		return carryOtherTurns(tx, env, cmd, m)
+	}
 	if m == nil || !m.Cleared {
 		return session.Written{}, nil
 	}
@@ -101,18 +104,9 @@ func carryLate(tx session.Tx, env build.Env, cmd session.Command, m *session.Hea
 		return session.Written{}, err
 	}
 
-	var written session.Written
-	left := slices.Concat(c.late.own, c.late.ledger)
-	for len(left) > 0 && len(written.Ops) == 0 { // a batch writes nothing if the target has newer values for all of it
-		if left, err = c.fill(left); err == nil && len(c.do.Messages)+len(c.do.Changes) > 0 {
-			written, err = Run(tx, env, session.Command{Space: cmd.Space, Session: target, Do: c.do})
-		}
-		if err != nil {
-			return session.Written{}, err
-		}
-	}
-	if len(left) > 0 {
-		return written, nil
+	written, more, err := c.writeBatch(env)
+	if more || err != nil {
+		return written, err
 	}
 	for _, patch := range c.labels {
 		labelled, err := Run(tx, env, patch)
@@ -145,6 +139,20 @@ type carrying struct {
 	labels []session.Command // changes of labels, which are written with the last part
 
 	present clocksync.Stamp
+}
+
+// writeBatch writes the first batch of which the target lacks something, and reports whether more writes are left.
+func (c *carrying) writeBatch(env build.Env) (written session.Written, more bool, err error) {
+	left := slices.Concat(c.late.own, c.late.ledger)
+	for len(left) > 0 && len(written.Ops) == 0 { // a batch writes nothing if the target has newer values for all of it
+		if left, err = c.fill(left); err == nil && len(c.do.Messages)+len(c.do.Changes) > 0 {
+			written, err = Run(c.tx, env, session.Command{Space: c.space, Session: c.to, Do: c.do})
+		}
+		if err != nil {
+			return session.Written{}, false, err
+		}
+	}
+	return written, len(left) > 0, nil
 }
 
 // fill makes a new batch of the first of the writes, and returns those for which it has no room.

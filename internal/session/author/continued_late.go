@@ -15,7 +15,7 @@ const noContent = `""`
 // lateWrites is what still counts of the writes that came late to a cleared session. What a later write has replaced
 // or removed is left out: a copy would bring it back, and the file of a replaced value may be gone.
 type lateWrites struct {
-	own       []*session.Op            // of one node, by date; without the kinds below
+	own       []*session.Op            // that the node carries, by date; without the kinds below
 	ledger    []*session.Op            // of all nodes: the claims by date, and then the outcomes
 	revisions map[string][]*session.Op // of all nodes, by message: its redaction, or the edits that no other edit replaced
 }
@@ -25,6 +25,11 @@ func readLate(r session.Reader, space, sessionID, node string) (lateWrites, erro
 	if err != nil {
 		return lateWrites{}, err
 	}
+	return lateWritesOf(all, node, func(op *session.Op) bool { return op.Dot.Origin.Node() == node }), nil
+}
+
+// lateWritesOf sorts the ops of a session for a node that carries some of them. carries selects [lateWrites.own].
+func lateWritesOf(all []*session.Op, node string, carries func(*session.Op) bool) lateWrites {
 	all = withoutRemoved(all)
 	// The file of another node's large value may never arrive, and this node's writes must not wait for it.
 	all = slices.DeleteFunc(all, func(op *session.Op) bool {
@@ -46,14 +51,14 @@ func readLate(r session.Reader, space, sessionID, node string) (lateWrites, erro
 		case session.Remove, session.Saw:
 		case session.Open, session.Transition, session.Put, session.Set, session.Adjust, session.TextEdit, session.Expire, session.Deadline,
 			session.Erase, session.Erased, session.Checkpoint, session.Relabel, session.LabelErasure, session.Unknown:
-			if op.Dot.Origin.Node() == node {
+			if carries(op) {
 				late.own = append(late.own, op)
 			}
 		}
 	}
 	late.ledger = append(late.ledger, outcomes...)
 	dropReplacedValues(late.own)
-	return late, nil
+	return late
 }
 
 // addEdit adds the latest edit of a message, in place of the edits that its author had seen.

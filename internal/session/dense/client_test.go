@@ -50,7 +50,7 @@ func (w *world) newRequest(n *node, s step) *request {
 			deadline.OfKeys = false // see testdata/known/key-deadline-differs.txt
 			cmd.Do = deadline
 		}
-		if w.plan.has("retry", "reuse-key") {
+		if w.plan.has("retry", "reuse-key") && cmd.Key == "" {
 			cmd.Key = fmt.Sprintf("k%d/%d", number, i)
 			cmd.Request = session.Digest{1, byte(number)}
 		}
@@ -78,6 +78,7 @@ func (w *world) send(n *node, r *request) {
 	}
 	ops := w.recordOps(n, n.Origin)
 	w.noteSeen(n, r, ops, answer.Version)
+	w.checkCompactionTakesOnlyNamed(n, r, ops)
 	w.checkClaimIsFirst(n, ops)
 	w.checkClaimIsApproved(n, ops)
 	w.checkRetryWritesNothing(n, r, ops)

@@ -12,6 +12,9 @@ var subjects = []string{
 	"say regenerate",
 	"say answer reply",
 	"say edit",
+	"reply-as reply-as reply-as compact-shown",
+	"turn turn erase-asker",
+	"turn erase-asker patch",
 	"put edit",
 	"put edit retry clear",
 	"put say reply",
@@ -106,7 +109,7 @@ func (d *drawer) longMenu() []string {
 		pull pull pull pull-feed pull-one retry retry sweep`)
 	menu = append(slices.Repeat(menu, 4), slices.Collect(maps.Keys(requests))...)
 	slices.Sort(menu)
-	return slices.DeleteFunc(menu, func(kind string) bool { return kind == "erase" })
+	return slices.DeleteFunc(menu, func(kind string) bool { return kind == "erase" || kind == "erase-asker" })
 }
 
 // add adds a step of a kind at any node.

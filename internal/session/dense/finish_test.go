@@ -21,6 +21,10 @@ func (w *world) finish() {
 		n.vanished = false
 	}
 	w.syncAll()
+	if w.plan.has("erase-asker") {
+		w.finishErasureOfAsker()
+		w.checkErasureTakesOnlyOneAsker()
+	}
 	mixed.pullAll(w.nodes[0])
 	if w.plan.has("release", "vanish") { // the sweep takes in the ops that fill a gap
 		w.sweepAll()

@@ -47,6 +47,11 @@ var requests = map[string]func(in input) []session.Command{
 	"cut":     input.cut,
 	"rewrite": input.rewrite,
 
+	"turn":          input.turn,
+	"erase-asker":   input.eraseAsker,
+	"reply-as":      input.replyAs,
+	"compact-shown": input.compactShown,
+
 	"patch":   input.patch,
 	"set-key": input.setKey,
 	"add": func(in input) []session.Command {

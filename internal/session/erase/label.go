@@ -142,7 +142,7 @@ func coverHeldTurns(x *session.LabelErasure, r session.Reader, space, id string)
 	if err != nil || m == nil || m.Latest.Wall <= x.At.Wall {
 		return err
 	}
-	d, err := departureOf(r, space, id, m, x.Label)
+	d, err := m.Departure(r, space, x.Label)
 	if d != nil {
 		x.Held = x.Held.Merge(m.Vector)
 	}

@@ -386,7 +386,7 @@ func Shared(r session.Reader, space string, label session.Digest, ids []string) 
 		if err != nil {
 			return 0, err
 		}
-		d, err := departureOf(r, space, id, m, label)
+		d, err := m.Departure(r, space, label)
 		if err != nil {
 			return 0, err
 		}

@@ -202,8 +202,13 @@ func (a *applier) write(reg conflict.Register, v conflict.Value) conflict.Regist
 }
 
 func (a *applier) apply() error {
-	if x, erase := a.Op.Body.(session.Erase); erase && a.Head.Forgotten {
-		eraseAgain(a.Head, x, a.Op)
+	if x, erase := a.Op.Body.(session.Erase); erase {
+		if err := a.noteOtherTurns(x); err != nil {
+			return err
+		}
+		if a.Head.Forgotten {
+			eraseAgain(a.Head, x, a.Op)
+		}
 	}
 	if !a.Head.Erased {
 		a.age()

@@ -118,6 +118,34 @@ func (a *applier) erase(x session.Erase) error {
 	return nil
 }
 
+// noteOtherTurns keeps the [session.OtherTurns] of a session up to date, before an erasure changes the head. The first erasure
+// leaves that note if this node has ops which the erasure had not seen. A further one can only take more.
+func (a *applier) noteOtherTurns(x session.Erase) error {
+	m, key := a.Head, session.OtherTurnsKey(a.Op.Space, a.Op.Session)
+	note := &session.OtherTurns{Seen: a.Op.Deps, Askers: x.Askers}
+	switch {
+	case x.Forget:
+		return nil
+	case m.ErasedOnRequest():
+		earlier, err := session.OtherTurnsAt(a.Tx, a.Op.Space, a.Op.Session)
+		if earlier == nil && err == nil {
+			return nil
+		}
+		if x.Askers == "" {
+			return a.Tx.Delete(key)
+		}
+		if err != nil {
+			return err
+		}
+		note.Seen, note.Askers = earlier.Seen, earlier.Askers+" "+x.Askers
+	case x.Askers == "" || !m.Forgotten && a.Op.Deps.Includes(a.before):
+		return nil
+	case m.Forgotten: // late writes cannot be redacted, so the erasure takes the session also if it has seen other askers
+		note.Seen = m.Known
+	}
+	return a.Tx.Put(key, note.AppendBinary(nil))
+}
+
 // eraseAgain applies a further erasure to a session that was forgotten. With Forget
 // it comes from another node that forgot the session, or from [session.ClearLate]: the ops
 // that it covers did not come late. Without Forget nothing of the session is to be

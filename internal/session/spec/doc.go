@@ -17,6 +17,7 @@
 //	texts.go     shared texts
 //	gone.go      the content that must leave the disks
 //	retries.go   what a node does with a request whose idempotency key it knows
+//	named.go     what an erasure of one asker and a compaction must leave to other people
 //
 // The package takes only vocabulary from the product: the types of ops, stamps and vectors, and the forms of names
 // and JSON. It must call nothing that decides a merge, or a mistake there would be made on both sides.

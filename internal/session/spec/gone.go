@@ -16,7 +16,7 @@ func Gone(ops []session.Op) (gone []vclock.Dot, _ error) {
 	}
 	list, isErased := h.messages(), h.status() == Erased
 	for _, o := range h {
-		if isErased || h.isTaken(o, list) {
+		if (isErased || h.isTaken(o, list)) && !h.mayOutlastErasure(o) {
 			gone = append(gone, o.Dot)
 		}
 	}

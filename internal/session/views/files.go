@@ -198,11 +198,16 @@ func eachWithFiles(src *session.Source, visit func(op *session.Op) error) error 
 }
 
 // lateFiles returns the attachments and large values of the writes which came late to a forgotten session. These writes
-// are kept, and may be carried over to the next session of the name.
+// are kept, and may be carried over to the next session of the name. An erased session keeps all its files until the turns of
+// other askers are carried over; see [session.OtherTurns]. That includes the time in which its erasure is still on its way.
 func lateFiles(r session.Reader, space, sessionID string) (map[string]bool, error) {
 	named := map[string]bool{}
 	m, err := session.HeadAt(r, space, sessionID)
-	if err != nil || m == nil || !m.Forgotten {
+	if err != nil || m == nil {
+		return named, err
+	}
+	others, err := session.OtherTurnsAt(r, space, sessionID)
+	if err != nil || m.Erased && !m.Forgotten && others == nil {
 		return named, err
 	}
 	note := func(op *session.Op) {
@@ -215,7 +220,7 @@ func lateFiles(r session.Reader, space, sessionID string) (map[string]bool, erro
 		if err != nil {
 			return nil, err
 		}
-		if m.CameLate(&op) {
+		if !m.Forgotten || m.CameLate(&op) {
 			note(&op)
 		}
 	}

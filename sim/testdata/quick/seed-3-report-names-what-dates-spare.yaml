@@ -1,6 +1,6 @@
 # A till's system clock and all time servers agree on a time that is two hours behind. The till is cut off before the servers
 # are set right, and erases labels that sessions get at the core meanwhile.
-# known-issue erasure-by-label-trusts-dates
+# The dates spare those sessions, so the reports must name them.
 length: 40s
 labels: 80
 nodes:
