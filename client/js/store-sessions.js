@@ -131,7 +131,7 @@ export class Sessions {
           const guarded = upkeep || (tries < GUARDED_TRIES && lot.some((one) => one.replaces));
           const guard = guarded ? { if_match: version } : {};
           // In one commit with the first items, so that a refused token leaves no empty namespace.
-          const opening = version ? [] : [this.#opening(namespace, id)];
+          const opening = version ? [] : this.#opening(namespace, id);
           const writes = [...opening, ...contents.writes(lot, form)].map((write, at) => ({ session: id, ...write, ...(at === 0 && guard) }));
           ({ version } = (await this.#call("POST", this.#path("batch"), { writes })).writes.at(-1));
           for (const { key } of lot) left.delete(key);
@@ -161,11 +161,14 @@ export class Sessions {
     await this.#call("PATCH", this.#path("sessions", id, "labels"), Object.fromEntries(patch)).catch((error) => allow(GONE, error));
   }
 
-  /** @type {(namespace: string[], id: string) => object} */
+  /**
+   * The writes that open a namespace. One without a ttl must not get the node's session_ttl.
+   * @type {(namespace: string[], id: string) => object[]}
+   */
   #opening(namespace, id) {
     const text = namespace.join("."), body = { ...this.#open, labels: this.#wanted(namespace) };
     if (id !== PREFIX + text) body.context = { ...body.context, id_json: JSON.stringify(text) };
-    return { type: "open", body };
+    return [{ type: "open", body }, ...(body.ttl ? [] : [{ type: "expiry", body: { never: true } }])];
   }
 
   /** @type {(namespace: string[]) => Record<string, string>} */

@@ -20,7 +20,8 @@ class CausewayStore(BaseStore):
     Namespace ``("users", "ann")`` is the session ``lgs:users.ann``. With ``index`` the store searches by meaning.
     ``model`` names the embedding model, so that vectors of different models are never compared. A new namespace gets
     the ``labels``, which may be a function of the namespace. A ``ttl`` such as "720h" has a whole namespace expire
-    after so long without a write; LangGraph's ``TTLConfig`` has single items expire.
+    after so long without a write; LangGraph's ``TTLConfig`` has single items expire. Without a ``ttl`` nothing
+    expires, whatever the node's ``session_ttl``.
     """
 
     supports_ttl = True

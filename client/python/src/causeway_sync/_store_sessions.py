@@ -112,7 +112,7 @@ class Sessions:
                 for lot in _lots(records):
                     form = upkeep or ("leaf" if self._lacks_role and _lasting(lot) else "message")
                     # In one commit with the first items, so that a refused token leaves no empty namespace.
-                    opening = [] if version else [self._opening(namespace, calls)]
+                    opening = [] if version else self._opening(namespace, calls)
                     writes = [*opening, *contents.writes(lot, form)]
                     guarded = upkeep or (tries < GUARDED_TRIES and any("replaces" in one for one in lot))
                     version = yield from self._commit(calls, writes, version if guarded else "")
@@ -131,9 +131,11 @@ class Sessions:
             yield Pause(backoff(0))
         return written
 
-    def _opening(self, namespace: Namespace, calls: SessionCalls) -> Json:
-        labels = self._wanted(namespace)
-        return {"type": "open", "body": Home(replace(self._homes, labels=labels), id_of(namespace)).opening(calls)}
+    def _opening(self, namespace: Namespace, calls: SessionCalls) -> list[Json]:
+        """The writes that open a namespace. One without a ttl must not get the node's session_ttl."""
+        body = Home(replace(self._homes, labels=self._wanted(namespace)), id_of(namespace)).opening(calls)
+        lasting: list[Json] = [] if "ttl" in body else [{"type": "expiry", "body": {"never": True}}]
+        return [{"type": "open", "body": body}, *lasting]
 
     def relabel(self, namespace: Namespace, document: Json) -> Steps[None]:
         """Gives a session the labels that a new one would get."""
