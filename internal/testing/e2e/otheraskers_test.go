@@ -68,7 +68,7 @@ func testLongestNameIsUsedAgain(t *testing.T) {
 		e2etest.Call(t, "POST", c.CoreURL+e2etest.Sessions, map[string]any{"id": name}, http.StatusCreated, nil)
 		e2etest.Call(t, "POST", url+"/messages", map[string]any{"role": "user", "content": text}, http.StatusCreated, nil)
 		c.Converge("default", c.URLs()...)
-		if got := e2etest.Texts(e2etest.Messages(t, c.Sites[0].URL, "default", name)); !slices.Equal(got, []string{text}) {
+		if got := e2etest.Texts(e2etest.Messages(t, c.Sites[0].URL, "default", name)); !slices.Equal(got, []string{`"` + text + `"`}) {
 			t.Errorf("the edge shows %q, want %q", got, text)
 		}
 		e2etest.Do(t, "DELETE", url, nil, nil)
