@@ -140,11 +140,15 @@ export interface Variant {
   actor?: string;
   origin: string;
   reason?: string;
+  /** The paths of further members that only this write gave to the object around the conflict. They stay, whichever value is chosen. */
+  with?: string[];
 }
 
 export interface Conflict {
-  kind: "context" | "state" | "message" | "open" | "tool";
+  kind: "context" | "label" | "state" | "message" | "open" | "tool";
   path: string;
+  /** What the values of a message's conflict are, unless they are contents. */
+  part?: "metadata" | "whole";
   shown: Variant;
   others: Variant[];
 }

@@ -88,7 +88,7 @@ func describeConflict(c *session.Conflict) string {
 	for i := range c.Others {
 		others[i] = describeVariant(&c.Others[i])
 	}
-	where := strings.TrimSpace(c.Kind + " " + c.Path)
+	where := strings.TrimSpace(c.Kind + " " + c.Path + " " + c.Part)
 	return where + ": " + describeVariant(&c.Shown) + " shown, beside " + strings.Join(others, ", ")
 }
 
@@ -96,6 +96,9 @@ func describeVariant(v *session.Variant) string {
 	value := string(v.Value)
 	if v.Deleted {
 		value = "(removed)"
+	}
+	if len(v.With) > 0 {
+		value += " (with " + strings.Join(v.With, ", ") + ")"
 	}
 	return value + " by " + v.Origin
 }

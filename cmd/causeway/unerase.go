@@ -269,6 +269,8 @@ func (u *unerasing) mergeInto(ctx context.Context, c *chatfile.Conversation, lab
 			return err
 		}
 	}
-	c.Changes = slices.DeleteFunc(c.Changes, func(x chatfile.Change) bool { return x.State != "" || x.Expiry != "" || x.Open != nil })
+	c.Changes = slices.DeleteFunc(c.Changes, func(x chatfile.Change) bool {
+		return x.State != "" || x.Expiry != "" || x.Open != nil || len(x.Labels) > 0
+	})
 	return u.importer.Merge(ctx, c)
 }

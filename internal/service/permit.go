@@ -259,7 +259,7 @@ func removal(do session.Action) string {
 		for i := range do.Changes {
 			c := &do.Changes[i]
 			if c.Open != nil || c.Expiry != "" && c.Expiry != "never" || c.Edit != nil || c.Redact != "" || c.Again != nil ||
-				importsRedisDeadline(c) {
+				len(c.Labels) > 0 || importsRedisDeadline(c) {
 				return fmt.Sprintf("changes[%d]", i)
 			}
 		}

@@ -43,13 +43,14 @@ func (m *Head) IndexHashes() []Digest {
 	return m.LabelHashes()
 }
 
-// MayHaveConflicts reports whether the session has a mark, openings that differ, or concurrent states.
+// MayHaveConflicts reports whether the session has a mark, openings that differ, or concurrent states or labels.
 func (m *Head) MayHaveConflicts() bool {
 	differs := func(o Opening) bool {
 		first := &m.Opens[0]
 		return o.Order != first.Order || o.TTL != first.TTL || !maps.Equal(o.Labels, first.Labels)
 	}
-	return m.HasContested || len(m.Opens) > 1 && slices.ContainsFunc(m.Opens[1:], differs) || len(m.OutrankedMoves()) > 0
+	return m.HasContested || len(m.Opens) > 1 && slices.ContainsFunc(m.Opens[1:], differs) ||
+		len(m.OutrankedMoves()) > 0 || len(m.LabelConflicts()) > 0
 }
 
 // OutrankedMoves returns the changes of state that lost against a concurrent one. A clearing contests no concurrent write.

@@ -104,6 +104,7 @@ type CopiedChange struct {
 	Unset  []string                     `json:"unset,omitempty" doc:"paths of the context that were taken away"`
 	Add    map[string]int64             `json:"add,omitempty" doc:"to counters, by path"`
 	Insert map[string][]json.RawMessage `json:"insert,omitempty" doc:"into sets, by path"`
+	Labels map[string]string            `json:"labels,omitempty" doc:"its values of the labels that have a conflict"`
 	Expiry string                       `json:"expiry,omitempty" doc:"how long after the change the session expires, like 30m; never"`
 	OfKeys bool                         `json:"of_keys,omitempty" doc:"with expiry: the deadline is that of Redis keys, and ends no conversation"`
 	Edit   *CopiedEdit                  `json:"edit,omitempty"`

@@ -134,6 +134,9 @@ func (c *CopiedChange) check(what string) error {
 			return fmt.Errorf("%s: %w", what, err)
 		}
 	}
+	if err := (Relabel{Set: c.Labels}).validate(); err != nil {
+		return fmt.Errorf("%s.labels: %w", what, err)
+	}
 	if e := c.Edit; e != nil {
 		if err := checkParts(what, part{"content", e.Content}, part{"metadata", e.Metadata}); err != nil {
 			return err
@@ -207,10 +210,11 @@ const (
 	ThingPath    = "p"
 	ThingMessage = "m"
 	ThingState   = "s"
+	ThingLabel   = "l"
 )
 
-// Things returns the targets of a change: paths of the context, the content of a message, or the state. Changes of a copy that share a
-// target must be in the same [Import].
+// Things returns the targets of a change: paths of the context, labels, the content of a message, or the state. Changes of a copy that
+// share a target must be in the same [Import].
 func (c *CopiedChange) Things() []string {
 	var list []string
 	for path := range c.Set {
@@ -218,6 +222,9 @@ func (c *CopiedChange) Things() []string {
 	}
 	for _, path := range c.Unset {
 		list = append(list, ThingPath+path)
+	}
+	for key := range c.Labels {
+		list = append(list, ThingLabel+key)
 	}
 	if c.Edit != nil {
 		list = append(list, ThingMessage+c.Edit.Message)

@@ -12,7 +12,8 @@ import (
 )
 
 // A change of a label replaces the values that its author had seen under that key, including those of openings.
-// Concurrent values all stay. The best one by [conflict.Beats] is shown, and an erasure by label finds each of them.
+// Concurrent values all stay. The best one by [conflict.Beats] is shown, the others are [Head.LabelConflicts], and an erasure
+// by label finds each of them.
 // A removal leaves no value, so a concurrent write wins against it, unless that write is a default; see newlabels.go.
 
 // PatchLabels sets and removes labels. It works in a session that has ended too.

@@ -38,8 +38,11 @@ type Document struct {
 
 // Conflict lists what concurrent writes left beside the value that is shown.
 type Conflict struct {
-	Kind   string    `json:"kind"` // "context", "state", "message", "open", "tool"
-	Path   string    `json:"path"` // JSON pointer, or the message id, or ""
+	Kind string `json:"kind"` // "context", "label", "state", "message", "open", "tool"
+	Path string `json:"path"` // JSON pointer, or the key of a label, or the message id, or ""
+	// Part says what the values of a message's conflict are: "metadata", "whole" for different messages under one id, or empty
+	// for contents.
+	Part   string    `json:"part,omitempty"`
 	Shown  Variant   `json:"shown"`
 	Others []Variant `json:"others"`
 }
@@ -52,6 +55,9 @@ type Variant struct {
 	Actor   string          `json:"actor,omitempty"`
 	Origin  string          `json:"origin"`
 	Reason  string          `json:"reason,omitempty"` // why it is not shown, e.g. "concurrent; earlier stamp"
+	// With has the paths of further members that only this write gave to the object around the conflict. They stay, whichever
+	// value is chosen. Of the conflicts in one object, the first lists them.
+	With []string `json:"with,omitempty"`
 
 	dot vclock.Dot // of a value that is shown by rank
 }

@@ -29,7 +29,6 @@ class Excuse(Enum):
         ERASURE,
         "The session answers 410 until you open its name again, which starts a new session.",
     )
-    LATER_LABEL = Ground("two sites set one label", SESSIONS, "If two sites set the same label, the later value wins")
     DEADLINE_HOLDS = Ground(
         "a session expired although another site wrote",
         "reference/http.md",
@@ -102,7 +101,6 @@ class Excuse(Enum):
 KNOWN_ISSUES = {
     Excuse.UNKNOWN_COPY: "removal-misses-moved-copy",
     Excuse.FORK_IN_CUT: "deleted-response-stays-in-copy",
-    Excuse.LATER_LABEL: "concurrent-label-vanishes",
 }
 KNOWN_ISSUES_PAGE = "reference/known-issues.md"
 

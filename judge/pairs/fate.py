@@ -9,7 +9,7 @@ from judge.pairs.step import Step
 STAYS = "stays"
 CLOCK_MARGIN = 1.0  # seconds; twice what a node allows for the clock of another node
 # Of the outcomes that several removals demand, the first of these counts.
-OUTCOMES = ("erase", "redact", "clear", "compact", "expire", "overwrite", "last wins", *Excuse, STAYS)
+OUTCOMES = ("erase", "redact", "clear", "compact", "expire", "overwrite", *Excuse, STAYS)
 KEEP_DEADLINE = ("kv_hset", "kv_sadd", "kv_push", "kv_lset", "kv_incr")  # these neither replace nor empty a key
 Fate = str | Excuse  # STAYS, how the marker was removed, or why it may stay or go
 
@@ -118,7 +118,7 @@ def outcome(mark: str, tries: list[Step], r: Step, how: str) -> Fate:
         return how
     seen = any(r.saw(w) for w in tries)
     earlier = [e for e in s.done if e.original is r.original and e.n < r.n and not e.idle and not r.saw(e)]
-    if how in ("overwrite", "last wins") and seen and not all(any(e.saw(w) for w in tries) for e in earlier):
+    if how == "overwrite" and seen and not all(any(e.saw(w) for w in tries) for e in earlier):
         return Excuse.RETRY_MEETS_VALUE
     if how == "erase":
         return how if seen and not r.beside(tries) else outcome_in_other_session(tries, r)
@@ -128,10 +128,6 @@ def outcome(mark: str, tries: list[Step], r: Step, how: str) -> Fate:
             return outcome(slot[1], message, r, how)
     if how == "expire":
         return outcome_of_expiry(tries, r, seen)
-    if how == "last wins" and not seen:
-        rivals = [rival for _, rival in r.original.wrote.values()]
-        has_value = slot[1] in s.final["session"].get("labels", {})  # setting wins over removing
-        return Excuse.LATER_LABEL if slot in rivals and has_value else STAYS
     return how if seen else STAYS
 
 

@@ -145,7 +145,7 @@ def judge(s: Script, view: Json) -> None:
 
 def judge_removed(s: Script, mark: str, how: str, doors: list[str]) -> None:
     s.judged["a removed marker is in no read"] += 1
-    if how in ("overwrite", "last wins") and CHANGES.intersection(doors):
+    if how == "overwrite" and CHANGES.intersection(doors):
         s.excuse(Excuse.OVERWRITTEN, mark)
         doors = [door for door in doors if door not in CHANGES]
     if doors:

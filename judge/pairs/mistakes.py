@@ -49,7 +49,6 @@ MISTAKES = [
     Mistake(
         Excuse.NAME_USED_AGAIN, "chat 0: 0A append, 1A erase, 1A append, 1B erase_label", show(0, "messages"), ERASED
     ),
-    Mistake(Excuse.LATER_LABEL, "chat 0: 1A label 1, 1C label 1, 1B label 5", hide(2), "lost: label"),
     Mistake(
         Excuse.DEADLINE_HOLDS,
         "chat 0: 0A append, 1A expire, 1C append",

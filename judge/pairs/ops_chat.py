@@ -283,13 +283,13 @@ def remove(t: Step) -> None:
 
 @op("label", 2)
 def label(t: Step) -> None:
-    t.removes("last wins", "label", key := t.rng.choice("ab"))
+    t.removes("overwrite", "label", key := t.rng.choice("ab"))
     t.write("labels", "PATCH", "/labels", {key: t.writes("label", key) if t.rng.random() < 0.8 else None})
 
 
 @op("label")
 def metadata(t: Step) -> None:
-    t.removes("last wins", "label")
+    t.removes("overwrite", "label")
     t.http("POST", t.openai, {"metadata": {"a": t.writes("label", "a")}})
 
 

@@ -234,7 +234,7 @@ func TestContextConflicts(t *testing.T) {
 	enginetest.Expect(t, []*enginetest.Replica{a, b}, "s")
 	doc = a.View("s")
 	if !strings.Contains(string(doc.Context), `"x":"scalar"`) || len(doc.Conflicts) != 1 ||
-		doc.Conflicts[0].Path != "/x/w" || string(doc.Conflicts[0].Others[0].Value) != `2` {
+		doc.Conflicts[0].Path != "/x" || string(doc.Conflicts[0].Others[0].Value) != `{"w":2}` {
 		t.Errorf("View = %+v", doc)
 	}
 }

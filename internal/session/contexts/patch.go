@@ -84,11 +84,15 @@ func PatchLeaves(shown, patch session.JSONObject, l *session.ContextLeaves) ([]s
 	for path := range before {
 		if _, stays := after[path]; !stays {
 			write[path] = session.Leaf{Path: path, Deleted: true}
+			if !isEmptyObject(before[path]) { // the members that this value hides must not appear in its place
+				named[path] = nil
+			}
 		}
 	}
 	for _, path := range hiddenLeaves(l, named) {
-		if _, stays := after[path]; !stays {
-			write[path] = session.Leaf{Path: path, Deleted: true}
+		value, stays := after[path]
+		if !stays || len(l.Registers[path].Others()) > 0 {
+			write[path] = session.Leaf{Path: path, Value: value, Deleted: !stays}
 		}
 	}
 	list := make([]session.Leaf, 0, len(write))
@@ -97,6 +101,8 @@ func PatchLeaves(shown, patch session.JSONObject, l *session.ContextLeaves) ([]s
 	}
 	return list, session.CheckLeaves(list)
 }
+
+func isEmptyObject(leaf []byte) bool { return string(leaf) == "{}" }
 
 // hiddenLeaves lists the paths that hold something alive, shown or not, and are
 // related to one of the named paths.

@@ -1,11 +1,8 @@
 package contexts
 
 import (
-	"cmp"
 	"encoding/json"
-	"maps"
 	"math/big"
-	"slices"
 
 	"github.com/causeway-sync/causeway/conflict"
 	"github.com/causeway-sync/causeway/internal/session"
@@ -18,17 +15,19 @@ type branch struct {
 	counter  conflict.Counter
 	set      conflict.Set
 	below    map[string]*branch
+
+	// [branch.resolve] sets the other fields.
+	shown          shape
+	showsMembers   bool // shown is made of the members, and is not the value at the path itself
+	hasMembers     bool // a longer path has a value, shown or not
+	hasUncontested bool // this path or a longer one has a value that competes with no deletion
 }
 
-// shape is the rendered result of a branch.
+// shape is a value that a branch shows, or could show.
 type shape struct {
-	value  any             // nil: nothing is shown here
-	best   *conflict.Value // the best write among those shown, nil if there is none
-	leaves []*branch       // where the shown values come from
+	value any             // nil: nothing
+	best  *conflict.Value // the best write that the value is made of, nil if there is none
 }
-
-// renderer puts the context together and gathers conflicts.
-type renderer struct{ conflicts []session.Conflict }
 
 // Render returns the context as it is shown, decoded, and its conflicts in the
 // order of their paths.
@@ -43,13 +42,11 @@ func Render(l *session.ContextLeaves) (session.JSONObject, []session.Conflict) {
 	for path, s := range l.Sets {
 		root.at(path).set = s
 	}
-	var r renderer
-	below := r.inside(root)
-	slices.SortStableFunc(r.conflicts, ByPath)
-	if below.value == nil {
-		return map[string]any{}, r.conflicts
+	root.resolve()
+	if root.shown.value == nil {
+		return map[string]any{}, conflictsOf(root)
 	}
-	return below.value.(map[string]any), r.conflicts
+	return root.shown.value.(map[string]any), conflictsOf(root)
 }
 
 func (b *branch) at(path string) *branch {
@@ -69,79 +66,67 @@ func (b *branch) at(path string) *branch {
 	return b
 }
 
-// inside returns what lies below b: an object, or nothing.
-func (r *renderer) inside(b *branch) shape {
-	var s shape
-	object := map[string]any{}
-	for _, name := range slices.Sorted(maps.Keys(b.below)) {
-		inner := r.resolve(b.below[name])
-		if inner.value == nil {
-			continue
-		}
-		object[name] = inner.value
-		s.leaves = append(s.leaves, inner.leaves...)
-		if inner.best != nil && (s.best == nil || conflict.Beats(*inner.best, *s.best)) {
-			s.best = inner.best
-		}
-	}
-	if len(object) > 0 {
-		s.value = object
-	}
-	return s
-}
-
 // resolve chooses between the value at b and the values below it. An empty object at b always loses. Otherwise the two sides are
 // concurrent, and the one with the higher-ranked write is shown. Counters and sets win only if no value competes.
-func (r *renderer) resolve(b *branch) shape {
-	own, below := r.own(b), r.inside(b)
-	_, placeholder := own.value.(map[string]any)
-	switch {
-	case own.value == nil:
-		return below
-	case below.value == nil:
-		return own
-	case placeholder:
-		return below
-	case below.best != nil && (own.best == nil || conflict.Beats(*below.best, *own.best)):
-		shown := session.Variant{Value: session.MustEncode(below.value)}
-		session.DescribeVariant(&shown, *below.best)
-		r.conflicts = append(r.conflicts, session.Conflict{
-			Kind: "context", Path: b.path, Shown: shown, Others: b.variants(own, below.best),
-		})
-		return below
+func (b *branch) resolve() {
+	var object shape
+	for name, member := range b.below {
+		member.resolve()
+		object.addMember(name, member.shown)
+		b.hasMembers = b.hasMembers || member.hasValue() || member.hasMembers
+		b.hasUncontested = b.hasUncontested || member.hasUncontested
 	}
-	for _, leaf := range below.leaves {
-		shown := session.Variant{Value: session.MustEncode(own.value)}
-		if own.best != nil {
-			session.DescribeVariant(&shown, *own.best)
-		}
-		r.conflicts = append(r.conflicts, session.Conflict{
-			Kind: "context", Path: leaf.path, Shown: shown, Others: leaf.variants(leaf.plain(), own.best),
-		})
+	b.hasUncontested = b.hasUncontested || b.hasValue() && b.deletion() == nil
+	b.shown = b.plain()
+	if object.value != nil && (b.shown.value == nil || isObject(b.shown.value) || outranks(object.best, b.shown.best)) {
+		b.shown, b.showsMembers = object, true
 	}
-	return own
 }
 
-// own returns what is stored exactly at b and lists what loses there.
-func (r *renderer) own(b *branch) shape {
-	s := b.plain()
-	if c, ok := RegisterConflict("context", b.path, b.register); ok {
-		r.conflicts = append(r.conflicts, c)
+// addMember makes s an object with one more member, unless that member is nothing.
+func (s *shape) addMember(name string, member shape) {
+	if member.value == nil {
+		return
 	}
-	for _, lost := range b.lost(s) {
-		c := session.Conflict{Kind: "context", Path: b.path, Shown: session.Variant{Value: session.MustEncode(s.value)}, Others: []session.Variant{lost}}
-		if s.best != nil {
-			session.DescribeVariant(&c.Shown, *s.best)
+	if s.value == nil {
+		s.value = map[string]any{}
+	}
+	s.value.(map[string]any)[name] = member.value
+	if outranks(member.best, s.best) {
+		s.best = member.best
+	}
+}
+
+// outranks is [conflict.Beats] for writes that may be nil. Any write outranks nil.
+func outranks(a, b *conflict.Value) bool { return a != nil && (b == nil || conflict.Beats(*a, *b)) }
+
+func isObject(value any) bool {
+	_, is := value.(map[string]any)
+	return is
+}
+
+// hasValue reports whether the path itself has a value, a counter or a set, shown or not.
+func (b *branch) hasValue() bool {
+	return aliveRegister(b.register) || aliveCounter(b.counter) || aliveSet(b.set)
+}
+
+// deletion returns the best deletion that competes with a value of the register, or nil.
+func (b *branch) deletion() *conflict.Value {
+	if !aliveRegister(b.register) {
+		return nil
+	}
+	for i := range b.register.Values {
+		if b.register.Values[i].Deleted {
+			return &b.register.Values[i]
 		}
-		r.conflicts = append(r.conflicts, c)
 	}
-	return s
+	return nil
 }
 
 // plain returns the value at b by itself: the register's, to which a counter is
 // added if it is a whole number; else the counter; else the set.
 func (b *branch) plain() shape {
-	s := shape{leaves: []*branch{b}}
+	var s shape
 	v, ok := b.register.Shown()
 	held := ok && !v.Deleted
 	if held {
@@ -172,50 +157,6 @@ func (b *branch) elements() []any {
 	return list
 }
 
-// lost lists the counter and the set at b that s, the result of [branch.plain], does not show.
-func (b *branch) lost(s shape) []session.Variant {
-	var lost []session.Variant
-	counted := len(b.counter.Additions) > 0
-	if _, whole := wholeNumber(s.value); counted && !whole {
-		total, _ := b.counter.Total() // the nearest number
-		lost = append(lost, session.Variant{
-			Value: json.RawMessage(big.NewInt(total).String()), Reason: session.ReasonCounter,
-			Origin: string(b.counter.Additions[0].Dot.Origin),
-		})
-	}
-	if _, list := s.value.([]any); len(b.set.Elements) > 0 && (!list || s.best != nil) {
-		lost = append(lost, session.Variant{
-			Value: session.MustEncode(b.elements()), Reason: session.ReasonSet, Origin: string(b.set.Elements[0].Dots[0].Origin),
-		})
-	}
-	return lost
-}
-
-// variants describes what is stored at b for the list of what is not shown.
-func (b *branch) variants(own shape, winner *conflict.Value) []session.Variant {
-	if own.best == nil {
-		v := session.Variant{Value: session.MustEncode(own.value), Reason: session.ReasonBelow}
-		if len(b.counter.Additions) > 0 {
-			v.Origin = string(b.counter.Additions[0].Dot.Origin)
-		} else if len(b.set.Elements) > 0 {
-			v.Origin = string(b.set.Elements[0].Dots[0].Origin)
-		}
-		return []session.Variant{v}
-	}
-	v := variantOf(*own.best)
-	v.Value, v.Reason = session.MustEncode(own.value), session.ReasonBelow
-	if winner != nil {
-		v.Reason = conflict.Reason(*winner, *own.best)
-	}
-	return []session.Variant{v}
-}
-
-func variantOf(v conflict.Value) session.Variant {
-	out := session.Variant{Value: json.RawMessage(v.Data), Deleted: v.Deleted}
-	session.DescribeVariant(&out, v)
-	return out
-}
-
 // wholeNumber reads a decoded number without fraction or exponent.
 func wholeNumber(v any) (*big.Int, bool) {
 	n, ok := v.(json.Number)
@@ -224,22 +165,3 @@ func wholeNumber(v any) (*big.Int, bool) {
 	}
 	return new(big.Int).SetString(n.String(), 10)
 }
-
-// RegisterConflict describes a register that has more than one value.
-func RegisterConflict(kind, path string, reg conflict.Register) (session.Conflict, bool) {
-	shown, ok := reg.Shown()
-	others := reg.Others()
-	if !ok || len(others) == 0 {
-		return session.Conflict{}, false
-	}
-	c := session.Conflict{Kind: kind, Path: path, Shown: variantOf(shown)}
-	for _, v := range others {
-		o := variantOf(v)
-		o.Reason = conflict.Reason(shown, v)
-		c.Others = append(c.Others, o)
-	}
-	return c, true
-}
-
-// ByPath orders conflicts by path.
-func ByPath(a, b session.Conflict) int { return cmp.Compare(a.Path, b.Path) }

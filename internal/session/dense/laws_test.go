@@ -28,6 +28,7 @@ var furtherLaws = []law{
 	{name: "each change is listed once", atEnd: (*world).checkChanges},
 	{name: "every model view is strict", afterStep: (*world).checkStrict, atEnd: (*world).checkModelAPIs},
 	{name: "the kept conflicts equal a scan", afterStep: (*world).checkConflicts, atEnd: (*world).checkConflictsAtEnd},
+	{name: "a conflict offers what was written, and a choice settles it", afterStep: (*world).checkOffers, atEnd: (*world).checkOffersAtEnd},
 	{name: "a rebuild takes the ops in any order", atEnd: (*world).checkRebuildWithoutLog},
 	{name: "a question waits until staff have seen it", atEnd: (*world).checkWaiting},
 	{name: "a copy comes in equal", atEnd: (*world).checkCopy},
@@ -190,6 +191,7 @@ func (w *world) checkCopy() {
 	for _, do := range enginetest.ImportsOf(w, enginetest.Copied(n.Replica, id, 0), len(w.ops)) {
 		imported.Do(id, do)
 	}
+	w.checkLabelsOfCopy(n, imported)
 	contents := func(r *enginetest.Replica) (all []string) {
 		for _, q := range []session.Query{{}, {Tree: true}, {Model: true}} {
 			for _, m := range r.Messages(id, q) {

@@ -53,6 +53,8 @@ var requests = map[string]func(in input) []session.Command{
 	"compact-shown": input.compactShown,
 
 	"patch":   input.patch,
+	"nest":    input.nest,
+	"choose":  input.choose,
 	"set-key": input.setKey,
 	"add": func(in input) []session.Command {
 		return in.adjust(session.Adjustment{Kind: session.CounterAdd, By: 1 << (in.number % 40)})

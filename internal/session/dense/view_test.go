@@ -32,7 +32,7 @@ func (n *node) read() spec.Session {
 		CreatedAt: uint64(doc.CreatedAt.UnixMilli()), UpdatedAt: uint64(doc.UpdatedAt.UnixMilli()),
 		Tree: n.readTree(), Listing: enginetest.IDsOf(n.Messages(id, session.Query{})), Texts: n.readTexts(doc.Texts),
 		Claims: n.readClaims(), Approvals: n.readApprovals(), Conflicts: n.readConflicts(doc),
-		MissingOps: doc.MissingOps,
+		WrittenWith: writtenWith(doc), MissingOps: doc.MissingOps,
 	}
 	if doc.ExpiresAt != nil {
 		s.ExpiresAt = uint64(doc.ExpiresAt.UnixMilli())
@@ -127,6 +127,10 @@ func (n *node) readConflicts(doc session.Document) (all []spec.Conflict) {
 			switch {
 			case c.Kind == "open":
 				lost = other.Origin
+			case c.Kind == "label":
+				n.must(json.Unmarshal(other.Value, &lost))
+			case c.Kind == "context" && !other.Deleted:
+				lost = string(session.MustEncode(offeredValue(other)))
 			case c.Kind == "tool" || other.Reason == views.ReasonPutAgain:
 				n.must(json.Unmarshal(other.Value, &members))
 				lost = string(members.Content) + members.Claim

@@ -58,6 +58,7 @@ func ForLabel(r session.Reader, space, id, label string, part *session.Copy) err
 	}
 	s.Labels = withNames(s.Labels, names)
 	for _, change := range part.Changes {
+		maps.DeleteFunc(change.Labels, func(key, _ string) bool { return session.MainKey(key) == session.UserLabel })
 		if change.Open != nil {
 			change.Open.Labels = withNames(change.Open.Labels, names)
 		}

@@ -54,6 +54,16 @@ func FindConflicts(tx session.Tx, space, id string) (records int, _ error) {
 	return records, session.PutHead(tx, space, id, m)
 }
 
+// RecheckConflicts is [FindConflicts] for a session whose marks are complete. It reads only the head of a session that has no
+// mark, and whose entry in the index is right.
+func RecheckConflicts(tx session.Tx, space, id string) (records int, _ error) {
+	m, err := session.HeadAt(tx, space, id)
+	if err != nil || m == nil || !m.HasContested && m.InConflictIndex == m.MayHaveConflicts() {
+		return 0, err
+	}
+	return FindConflicts(tx, space, id)
+}
+
 // touchAll touches the records of one kind. A damaged one gets a mark, so that the next view meets the damage.
 func (a *applier) touchAll(kind byte) error {
 	prefix := a.key(kind, "")
@@ -190,49 +200,72 @@ func (a *applier) messageContested(id string) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	return bodiesDiffer(a, puts, func(x, y session.Put) bool {
+	if len(puts) < 2 {
+		return false, nil
+	}
+	ops, err := a.opsAt(puts)
+	if err != nil {
+		return false, err
+	}
+	return bodiesDiffer(ops, func(x, y session.Put) bool {
 		return x.Role == y.Role && x.Name == y.Name && x.ToolCallID == y.ToolCallID && bytes.Equal(x.Content, y.Content) &&
 			bytes.Equal(x.ToolCalls, y.ToolCalls) && bytes.Equal(x.Metadata, y.Metadata) && bytes.Equal(x.More, y.More)
-	})
+	}), nil
 }
 
-// toolContested reports whether several executors have claims of a call that nobody has taken over.
+// toolContested reports whether several executors have claims of a call that nobody has taken over. To take over one try of a
+// retried claim takes over all its tries.
 func (a *applier) toolContested(key string) (bool, error) {
 	l, err := session.LedgerAt(a.Tx, a.Op.Space, a.Op.Session, key)
 	if err != nil {
 		return false, err
 	}
-	var standing []vclock.Dot
+	var standing, takenOver []vclock.Dot
 	for _, c := range l {
-		if !slices.ContainsFunc(l, func(o session.StoredClaim) bool { return o.Over == c.Dot }) {
+		if slices.ContainsFunc(l, func(o session.StoredClaim) bool { return o.Over == c.Dot }) {
+			takenOver = append(takenOver, c.Dot)
+		} else {
 			standing = append(standing, c.Dot)
 		}
 	}
-	return bodiesDiffer(a, standing, func(x, y session.Claim) bool { return x.By == y.By })
-}
-
-// bodiesDiffer reports whether some ops of the session have bodies that are not the same. An op that has lost its
-// content may differ.
-func bodiesDiffer[T session.Body](a *applier, dots []vclock.Dot, same func(x, y T) bool) (bool, error) {
-	if len(dots) < 2 {
+	if len(standing) < 2 {
 		return false, nil
 	}
-	var first T
+	claims, err := a.opsAt(standing)
+	if err != nil {
+		return false, err
+	}
+	ended, err := a.opsAt(takenOver)
+	if err != nil {
+		return false, err
+	}
+	claims = slices.DeleteFunc(claims, func(claim session.Op) bool {
+		return slices.ContainsFunc(ended, func(try session.Op) bool { return session.IsRepeat(&try, &claim) })
+	})
+	return bodiesDiffer(claims, func(x, y session.Claim) bool { return x.By == y.By }), nil
+}
+
+// opsAt reads ops of the session, among which may be the one that is being applied.
+func (a *applier) opsAt(dots []vclock.Dot) (ops []session.Op, err error) {
+	ops = make([]session.Op, len(dots))
 	for i, dot := range dots {
-		op := *a.Op // it is not stored yet
-		if dot != op.Dot {
-			var err error
-			if op, _, err = session.OpAt(a.Tx, a.Op.Space, dot); err != nil {
-				return false, err
-			}
-		}
-		body, ok := op.Body.(T)
-		if i == 0 {
-			first = body
-		}
-		if !ok || op.Fate != session.Intact || !same(first, body) {
-			return true, nil
+		if dot == a.Op.Dot { // it is not stored yet
+			ops[i] = *a.Op
+		} else if ops[i], _, err = session.OpAt(a.Tx, a.Op.Space, dot); err != nil {
+			return nil, err
 		}
 	}
-	return false, nil
+	return ops, nil
+}
+
+// bodiesDiffer reports whether several ops have bodies that are not the same. An op that has lost its content may differ.
+func bodiesDiffer[T session.Body](ops []session.Op, same func(x, y T) bool) bool {
+	if len(ops) < 2 {
+		return false
+	}
+	first, _ := ops[0].Body.(T)
+	return slices.ContainsFunc(ops, func(op session.Op) bool {
+		body, ok := op.Body.(T)
+		return !ok || op.Fate != session.Intact || !same(first, body)
+	})
 }

@@ -1,6 +1,7 @@
 package spec
 
 import (
+	"cmp"
 	"maps"
 	"math/big"
 	"slices"
@@ -123,9 +124,8 @@ func (c contextWrites) setAt(path string) string {
 
 // part is what the context shows at a path.
 type part struct {
-	value  string            // "" if there is nothing
-	writer *op               // the strongest write of a value that is shown; nil for counters and sets
-	leaves map[string]string // the values that make up the part, by path
+	value  string // "" if there is nothing
+	writer *op    // the strongest write of a value that is shown; nil for counters and sets
 }
 
 // beats reports whether a part has a value that is stronger than all values of another part.
@@ -134,72 +134,91 @@ func (p part) beats(q part) bool {
 }
 
 func (s *Session) setContext(h history) {
-	s.Context = s.objectBelow(h.contextWrites(), "").value
-	if s.Context == "" {
-		s.Context = "{}"
-	}
+	c := h.contextWrites()
+	s.Context = cmp.Or(c.objectBelow("").value, "{}")
+	s.addContextConflicts(c, "")
+	slices.Sort(s.WrittenWith)
+	s.WrittenWith = slices.Compact(s.WrittenWith)
 }
 
-// objectBelow returns the object that the longer paths make, if any of them shows something.
-func (s *Session) objectBelow(c contextWrites, path string) part {
-	members := map[string]bool{}
+// membersOf returns the names that longer paths have behind a path, sorted.
+func (c contextWrites) membersOf(path string) (names []string) {
 	for _, longer := range c.paths() {
 		if rest, isBelow := strings.CutPrefix(longer, path+"/"); isBelow {
 			name, _, _ := strings.Cut(rest, "/")
-			members[session.PointerMembers("/" + name)[0]] = true
+			names = append(names, session.PointerMembers("/" + name)[0])
 		}
 	}
-	object := part{leaves: map[string]string{}}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+// objectOf returns the object with those of the members that are not "", or "" if there are none.
+func objectOf(members map[string]string) string {
 	var pairs []string
 	for _, name := range slices.Sorted(maps.Keys(members)) {
-		member := s.partAt(c, session.PointerTo(path, name))
-		if member.value == "" {
-			continue
+		if members[name] != "" {
+			pairs = append(pairs, string(session.MustEncode(name))+":"+members[name])
 		}
-		pairs = append(pairs, string(session.MustEncode(name))+":"+member.value)
-		maps.Copy(object.leaves, member.leaves)
+	}
+	if len(pairs) == 0 {
+		return ""
+	}
+	return "{" + strings.Join(pairs, ",") + "}"
+}
+
+// objectBelow returns the object that the longer paths make, if any of them shows something.
+func (c contextWrites) objectBelow(path string) (object part) {
+	members := map[string]string{}
+	for _, name := range c.membersOf(path) {
+		member := c.partAt(session.PointerTo(path, name))
+		members[name] = member.value
 		if member.beats(object) {
 			object.writer = member.writer
 		}
 	}
-	if len(pairs) > 0 {
-		object.value = "{" + strings.Join(pairs, ",") + "}"
-	}
+	object.value = objectOf(members)
 	return object
 }
 
 // partAt chooses between the leaf at a path and the object below it. If both exist, they were written concurrently, and
 // the side with the strongest value wins. An empty object always gives way.
-func (s *Session) partAt(c contextWrites, path string) part {
-	leaf, object := s.leafAt(c, path), s.objectBelow(c, path)
-	switch {
-	case object.value == "":
-		return leaf
-	case leaf.value == "" || leaf.value == "{}":
+func (c contextWrites) partAt(path string) part {
+	leaf, _ := c.leafAt(path)
+	object := c.objectBelow(path)
+	if object.value != "" && (leaf.value == "" || leaf.value == "{}" || object.beats(leaf)) {
 		return object
-	case object.beats(leaf):
-		s.addConflict("context", path, leaf.value)
-		return object
-	}
-	for below, value := range object.leaves {
-		s.addConflict("context", below, value)
 	}
 	return leaf
 }
 
-// leafAt chooses among the value, the counter and the set at a path, in that order. A counter is added to a value
-// that is a whole number.
-func (s *Session) leafAt(c contextWrites, path string) (leaf part) {
+// valuesAt returns the values and deletions at a path that nothing has replaced, the strongest first.
+func (c contextWrites) valuesAt(path string) (values []part) {
 	setting, valueOf := c.setting(path)
-	if writers := standing(setting, setting); len(writers) > 0 {
-		var values []string
-		for _, o := range writers {
-			values = append(values, valueOf[o])
+	for _, o := range standing(setting, setting) {
+		values = append(values, part{valueOf[o], o})
+	}
+	return values
+}
+
+// rivalsAt returns the different values and deletions at a path, each with its strongest write, if there are several.
+func (c contextWrites) rivalsAt(path string) (rivals []part) {
+	for _, v := range c.valuesAt(path) {
+		if !slices.ContainsFunc(rivals, func(r part) bool { return r.value == v.value }) {
+			rivals = append(rivals, v)
 		}
-		leaf.value = s.choose("context", path, values)
-		if leaf.value != "" {
-			leaf.writer = writers[0]
-		}
+	}
+	if len(rivals) < 2 {
+		return nil
+	}
+	return rivals
+}
+
+// leafAt chooses among the values, the counter and the set at a path, in that order. It also returns those that lose,
+// without deletions. A counter is added to a value that is a whole number.
+func (c contextWrites) leafAt(path string) (leaf part, lost []string) {
+	if values := c.valuesAt(path); len(values) > 0 && values[0].value != "" {
+		leaf = values[0]
 	}
 	if sum := c.counterAt(path); sum != nil {
 		if number, isWhole := new(big.Int).SetString(leaf.value, 10); isWhole {
@@ -207,16 +226,21 @@ func (s *Session) leafAt(c contextWrites, path string) (leaf part) {
 		} else if leaf.value == "" || leaf.value == "{}" {
 			leaf = part{value: sum.String()}
 		} else {
-			s.addConflict("context", path, sum.String())
+			lost = append(lost, sum.String())
 		}
 	}
 	if set := c.setAt(path); set != "" {
 		if leaf.value == "" || leaf.value == "{}" {
 			leaf = part{value: set}
 		} else {
-			s.addConflict("context", path, set)
+			lost = append(lost, set)
 		}
 	}
-	leaf.leaves = map[string]string{path: leaf.value}
-	return leaf
+	var values []string
+	for _, rival := range c.rivalsAt(path) {
+		if rival.writer != leaf.writer && rival.value != "" {
+			values = append(values, rival.value)
+		}
+	}
+	return leaf, append(values, lost...)
 }

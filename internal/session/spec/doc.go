@@ -12,6 +12,7 @@
 //	messages.go  messages, edits and redactions; the tree, and the order that a compaction gives
 //	listing.go   the order in which messages are listed
 //	context.go   values, counters and sets
+//	offers.go    the conflicts of the context, and the values that they offer
 //	header.go    openings, the state, labels, deadlines and the owner
 //	tools.go     claims of tool calls, and approvals
 //	texts.go     shared texts

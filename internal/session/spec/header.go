@@ -62,7 +62,8 @@ func (s *Session) setState(h history) {
 }
 
 // setLabels gives each label the strongest value that was set and not replaced, or else the value of the opening.
-// Setting wins against a concurrent removal, unless the value is only a default.
+// Setting wins against a concurrent removal, unless the value is only a default. If a change has set the label, each other
+// value is a conflict, also that of any opening.
 func (s *Session) setLabels(h history, opening *op) {
 	s.Labels = map[string]string{}
 	changes := func(key string) history {
@@ -71,19 +72,29 @@ func (s *Session) setLabels(h history, opening *op) {
 			return sets || slices.Contains(x.Remove, key)
 		})
 	}
+	stands := func(o *op, key string) bool { return !changes(key).saw(h.tries(o)...) && !h.removesDefault(o, key) }
 	for key, value := range opening.Body.(session.Open).Labels {
-		if !changes(key).saw(h.tries(opening)...) && !h.removesDefault(opening, key) {
+		if stands(opening, key) {
 			s.Labels[key] = value
 		}
 	}
 	for _, x := range each[session.Relabel](h) {
 		for key := range x.Set {
+			var values []string
 			for o, change := range each[session.Relabel](changes(key).latest()) {
 				if value, sets := change.Set[key]; sets && !(change.Defaults && h.removesDefault(o, key)) {
-					s.Labels[key] = value
-					break
+					values = append(values, value)
 				}
 			}
+			if len(values) == 0 {
+				continue
+			}
+			for o, open := range each[session.Open](h.openings()) {
+				if value, has := open.Labels[key]; has && stands(o, key) {
+					values = append(values, value)
+				}
+			}
+			s.Labels[key] = s.choose("label", key, values)
 		}
 	}
 }

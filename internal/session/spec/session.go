@@ -28,8 +28,9 @@ type Session struct {
 	Claims    map[string][]Claim // by the key of a tool call; the first claim holds
 	Approvals []Approval         // the oldest first
 
-	Conflicts  []Conflict // sorted by [Conflict.Compare], each once
-	MissingOps []string   // of each origin, the last op that an author had seen and that is not here
+	Conflicts   []Conflict // sorted by [Conflict.Compare], each once
+	WrittenWith []string   // the paths that conflicts name as written by only one of the rivals, sorted
+	MissingOps  []string   // of each origin, the last op that an author had seen and that is not here
 }
 
 // Status says whether a session is shown.
@@ -45,8 +46,8 @@ const (
 
 // Conflict is a write that has lost against a concurrent one. No such write vanishes: clients get a list of them.
 type Conflict struct {
-	Kind string // "open", "state", "context", "message" or "tool"
-	Path string // a path of the context, the id of a message, or the key of a tool call
+	Kind string // "open", "state", "label", "context", "message" or "tool"
+	Path string // a path of the context, the id of a message, or the key of a label or a tool call
 	Lost string // the value, or "" for a deletion; the origin of an opening; the id of a claim
 }
 

@@ -248,7 +248,7 @@ func (c *copying) isKeyIntact(key string) (bool, error) {
 func (c *copying) changes() ([]session.CopiedChange, error) {
 	c.said = map[vclock.Dot]*saying{}
 	for _, gather := range []func() error{
-		c.openings, c.moves, c.deadlines, c.registers, c.counters, c.sets, c.edits, c.puts, c.tools, c.texts,
+		c.openings, c.labelConflicts, c.moves, c.deadlines, c.registers, c.counters, c.sets, c.edits, c.puts, c.tools, c.texts,
 	} {
 		if err := gather(); err != nil {
 			return nil, err

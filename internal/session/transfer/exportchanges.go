@@ -231,6 +231,9 @@ func (c *copying) tools() error {
 		return err
 	}
 	for _, key := range session.SortedKeys(all) {
+		if all[key], err = c.withTriesJoined(key, all[key]); err != nil {
+			return err
+		}
 		for _, one := range all[key] {
 			claim, err := c.tool(one.Dot)
 			if err != nil {

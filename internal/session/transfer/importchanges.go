@@ -57,6 +57,12 @@ func (im *importer) held(thing string) (at clocksync.Stamp, err error) {
 		for _, move := range im.Head.Life.Moves {
 			at = session.LaterStamp(at, move.Stamp)
 		}
+	case kind == session.ThingLabel:
+		for _, v := range im.Head.Relabels {
+			if v.Key == name {
+				at = session.LaterStamp(at, v.Stamp)
+			}
+		}
 	case kind == session.ThingPath && im.Head.HasRegisters:
 		var reg conflict.Register
 		reg, _, err = session.ReadNamed(im.Tx, session.NamedKey(im.Cmd.Space, im.Cmd.Session, session.RecRegister, name), conflict.DecodeRegister)
@@ -87,6 +93,13 @@ func (im *importer) change(c *session.CopiedChange, fresh bool, written map[stri
 	var bodies []session.Body
 	if len(leaves) > 0 && c.Open == nil {
 		bodies = append(bodies, session.Set{Leaves: leaves})
+	}
+	relabel, err := im.relabelling(c, written)
+	if err != nil {
+		return err
+	}
+	if relabel != nil {
+		bodies = append(bodies, relabel)
 	}
 	if c.State != "" && written[session.ThingState] {
 		state, _ := session.StateOf(c.State)

@@ -103,10 +103,12 @@ func messageConflicts(src *session.Source) (conflicts []session.Conflict, _ erro
 		if redacted || edits.Redacted {
 			continue
 		}
-		for _, reg := range []conflict.Register{edits.Content, edits.Metadata} {
-			if c, ok := contexts.RegisterConflict("message", id, reg); ok {
-				conflicts = append(conflicts, c)
-			}
+		if c, ok := contexts.RegisterConflict("message", id, edits.Content); ok {
+			conflicts = append(conflicts, c)
+		}
+		if c, ok := contexts.RegisterConflict("message", id, edits.Metadata); ok {
+			c.Part = "metadata"
+			conflicts = append(conflicts, c)
 		}
 		if len(puts) < 2 {
 			continue
@@ -142,7 +144,7 @@ const ReasonPutAgain = "put again; a put of earlier stamp stands"
 
 // putsConflict compares the puts of one message by rank; the first is shown.
 func putsConflict(r session.Reader, space, id string, puts []vclock.Dot) (session.Conflict, error) {
-	c := session.Conflict{Kind: "message", Path: id}
+	c := session.Conflict{Kind: "message", Path: id, Part: "whole"}
 	ops := make([]session.Op, len(puts))
 	for i, dot := range puts {
 		var err error

@@ -88,12 +88,16 @@ func ViewOf(r session.Reader, space, sessionID string, m *session.Head) (session
 	if err != nil {
 		return session.Document{}, err
 	}
+	labels, err := labelConflicts(src)
+	if err != nil {
+		return session.Document{}, err
+	}
 	for _, list := range [][]session.Conflict{conflicts, about} {
 		if err := m.DateConflicts(r, space, list); err != nil {
 			return session.Document{}, err
 		}
 	}
-	return documentOf(m, r, space, sessionID, session.MustEncode(shown), slices.Concat(headConflicts(m), conflicts, about, claims))
+	return documentOf(m, r, space, sessionID, session.MustEncode(shown), slices.Concat(headConflicts(m), conflicts, about, claims, labels))
 }
 
 // documentOf puts a context and conflicts together with what the head record says.

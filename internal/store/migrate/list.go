@@ -39,6 +39,7 @@ var all = list{
 	{number: 20, name: "index pinned messages", inBackground: indexPins},
 	{number: 21, name: "mark the conflicts of sessions", atStart: markConflicts},
 	{number: 22, name: "mend the order of messages", atStart: listMessages},
+	{number: 23, name: "mend the index of conflicts", atStart: recheckConflicts},
 }
 
 type list []migration

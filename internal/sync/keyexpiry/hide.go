@@ -26,9 +26,40 @@ func (c *Check) HideInDocument(doc *session.Document) (err error) {
 		return err
 	}
 	doc.Conflicts = slices.DeleteFunc(slices.Clone(doc.Conflicts), func(x session.Conflict) bool {
-		return x.Kind == "context" && c.hidesOrFails(x.Path, &err)
+		return x.Kind == "context" && c.offersExpired(&x, &err)
 	})
+	for i := range doc.Conflicts {
+		x := &doc.Conflicts[i]
+		x.Others = slices.Clone(x.Others)
+		for _, v := range variantsOf(x) {
+			v.With = slices.DeleteFunc(slices.Clone(v.With), func(path string) bool { return c.hidesOrFails(path, &err) })
+		}
+	}
 	return err
+}
+
+// offersExpired reports whether a conflict of the context has the value of an expired key, perhaps inside an object.
+func (c *Check) offersExpired(x *session.Conflict, failed *error) bool {
+	var hides func(path string, value []byte) bool
+	hides = func(path string, value []byte) bool {
+		if c.hidesOrFails(path, failed) {
+			return true
+		}
+		if !contexts.Related(path, "/"+session.KeysMember) {
+			return false
+		}
+		members := membersOf(value)
+		return slices.ContainsFunc(session.SortedKeys(members), func(name string) bool { return hides(session.PointerTo(path, name), members[name]) })
+	}
+	return slices.ContainsFunc(variantsOf(x), func(v *session.Variant) bool { return hides(x.Path, v.Value) })
+}
+
+func variantsOf(x *session.Conflict) []*session.Variant {
+	variants := []*session.Variant{&x.Shown}
+	for i := range x.Others {
+		variants = append(variants, &x.Others[i])
+	}
+	return variants
 }
 
 // HideInCopy takes the values of expired keys out of the first part of the session's copy.

@@ -1,5 +1,6 @@
 // What a conversation is made of: messages, branches, calls of tools, files, and what sites contradict each other in.
 import { incomplete, missedTakeover, unanswered } from "./causeway.js";
+import { membersOf } from "./settle.js";
 import { h, moment, nodeOf, plain } from "./ui.js";
 
 const reasons = {
@@ -159,29 +160,57 @@ function drawCall({ id, name, text = "{}" }, message, result, { calls, start, ap
 
 const kinds = { message: "a message", state: "the state", open: "how it was opened", tool: "who ran a tool" };
 
-/** choose gives the button for one of the values, or nothing if that value cannot be chosen. */
-export function drawConflict({ kind, path, shown, others }, choose) {
-  const buttons = [shown, ...others].map((one, i) => choose(one, i ? "Take this" : "Keep this")),
+/** @param {{ kind: string, path: string, part?: string }} conflict */
+function subjectOf({ kind, path, part }) {
+  if (kind === "label") return `the label ${path}`;
+  return part === "metadata" ? "the metadata of a message" : (kinds[kind] ?? path.slice(1));
+}
+
+/** An offered object of the context has null for each member that it lacks. @param {any} value @returns {any} */
+function withoutNulls(value) {
+  if (value?.constructor !== Object) return value;
+  return Object.fromEntries(Object.entries(value).flatMap(([name, member]) => (member === null ? [] : [[name, withoutNulls(member)]])));
+}
+
+/**
+ * @param {any} conflict
+ * @param {any} context of the session
+ * @param {(conflict: any, choice: any, text: string) => any} choose gives the button for a value, or nothing if it cannot be chosen
+ */
+export function drawConflict(conflict, context, choose) {
+  const { kind, path, part = "", shown, others } = conflict;
+  const buttons = [shown, ...others].map((one, i) => choose(conflict, one, i ? "Take this" : "Keep this")),
     open = buttons.some(Boolean);
+  const drawCompanion = (at) =>
+    h(
+      "p",
+      { key: at, className: "soft" },
+      `Only this answer came with ${at.slice(1)}: `,
+      plain(membersOf(at).reduce((object, name) => object?.[name], context) ?? ""),
+      ". That stays unless you remove it. ",
+      choose({ kind, path: at }, { deleted: true }, `Remove ${at.slice(1)}`),
+    );
   const choices = [shown, ...others].map((one, i) =>
     h(
       "li",
       {},
-      h("b", {}, one.deleted ? "nothing" : plain(one.value ?? "")),
+      h("b", {}, one.deleted ? "nothing" : plain((kind === "context" ? withoutNulls(one.value) : one.value) ?? "")),
       h("small", {}, ` ${one.actor || "somebody"} at ${nodeOf(one.origin)}, `, moment(one.at)),
       buttons[i],
+      one.with?.map(drawCompanion),
     ),
   );
   return h(
     "section",
-    { key: kind + path, className: "card warn" },
-    h("h2", {}, "Two answers: ", kinds[kind] ?? path.slice(1)),
+    { key: kind + part + path, className: "card warn" },
+    h("h2", {}, "Two answers: ", subjectOf(conflict)),
     h(
       "p",
       { className: "soft" },
       "Written at sites that were apart. The first one counts",
       open && " until you choose",
       ".",
+      kind === "label" && open && " After that, an erasure or an export finds this conversation only by the chosen value.",
     ),
     h("ul", { className: "choices" }, choices),
   );

@@ -188,10 +188,11 @@ export class Talk {
 
   /** Returns the button that settles a conflict with one of its values, or nothing if the node would refuse that. */
   #choose(conflict, choice, text, rights) {
-    const facts = { state: this.about.state, rights, say: this.#app.identity.say, message: this.#disputed.get(conflict.path) },
+    const { state, conflicts } = this.about;
+    const facts = { state, conflicts, rights, say: this.#app.identity.say, message: this.#disputed.get(conflict.path) },
       write = settlement(conflict, choice, facts);
     const run = () => this.#queue("Settle a conflict", (options) => write(this.#session, options));
-    return write && this.#app.button(text, run, { key: `settle ${conflict.kind} ${conflict.path}` });
+    return write && this.#app.button(text, run, { key: `settle ${conflict.kind} ${conflict.part ?? ""} ${conflict.path}` });
   }
 
   #label(patch) {
@@ -242,7 +243,7 @@ export class Talk {
     return [
       this.#head(),
       rights.label && labelEditor(about.labels, (patch) => this.#label(patch)),
-      disputes(about).map((conflict) => drawConflict(conflict, (choice, text) => this.#choose(conflict, choice, text, rights))),
+      disputes(about).map((conflict) => drawConflict(conflict, about.context, (one, choice, text) => this.#choose(one, choice, text, rights))),
       this.#earlier && this.#app.button("Earlier messages", () => this.#back()),
       (this.#earlier || this.#later) && this.pins.drawList(this.#messages, about.state),
       this.#otherApprovals(),

@@ -178,4 +178,4 @@ export function titleOf({ id, labels: { title, user }, created_at: begun }) {
 }
 
 /** The conflicts of a session that people should see. The clients handle those in takeovers, marks and checkpoints. */
-export const disputes = ({ conflicts }) => conflicts.filter(({ path }) => !/^\/(takeovers|causeway_unanswered|langgraph)\//.test(path));
+export const disputes = ({ conflicts }) => conflicts.filter(({ path }) => !/^\/(takeovers|causeway_unanswered|langgraph)(\/|$)/.test(path));
