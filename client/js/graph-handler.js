@@ -6,7 +6,7 @@ import { ATTEMPTS, CHECK_SPACE, RESUMES } from "./serve-conversation.js";
 import { TRIGGER } from "./threads/archive.js";
 import { isChunk, isMessage, nameOf } from "./threads/messages.js";
 import { CHECK, isAnswer, published } from "./threads/publishing.js";
-import { DECIDED, INPUT, TURN } from "./threads/run.js";
+import { CHANNELS, DECIDED, INPUT, TURN } from "./threads/run.js";
 
 /** Gives the client, the prefix and the channel of a CausewaySaver, and the session of a thread. */
 export const INSIDE = Symbol("causeway saver");
@@ -99,7 +99,7 @@ export const graphHandler = (given, { context, config = {}, streams, resume } = 
   const handler = async (turn) => {
     checkSpace(turn.session.space); // serve cannot check a handler that another one wraps
     if (!turn.session.id.startsWith(prefix)) throw new Error(`the session ${turn.session.id} is no thread: give the CausewaySaver the prefix ""`);
-    const own = { ...config.configurable, thread_id: turn.session.id.slice(prefix.length), [TURN]: turn.id };
+    const own = { ...config.configurable, thread_id: turn.session.id.slice(prefix.length), [TURN]: turn.id, [CHANNELS]: graph.channels };
     if (turn.approvals?.length) return carryOut(turn, own);
     const getState = () => graph.getState({ configurable: { ...own, [INPUT]: true } });
     const look = async () => attend(own.thread_id, turn.question.id, hasBreakpoints && atBreakpoint(graph, await getState()));

@@ -25,7 +25,10 @@ export interface SaverOptions {
   labels?: (threadId: string) => Record<string, string>;
   /** The channel that is the session's conversation. Default: "messages", but none with a serde, which may encrypt. */
   messages?: string | null;
-  /** The channels of the graph, builder.channels. After a cut they merge by their reducers. */
+  /**
+   * The channels of the graph, builder.channels. After a cut they merge by their reducers. Without them, a run throws
+   * UnmergedChannels if two sites have changed a channel. graphHandler uses those of its graph.
+   */
   channels?: Record<string, unknown>;
   /** Gives the value of a channel that its reducer cannot merge. It must give the same value at each site and each call. */
   onConflict?: (conflict: Conflict) => unknown;
@@ -71,6 +74,13 @@ export declare class AmbiguousResume extends Error {
   constructor(threadId: string, checkpointIds: string[]);
   threadId: string;
   checkpointIds: string[];
+}
+
+/** Two branches of a thread changed channels, and going on would drop one branch's updates. */
+export declare class UnmergedChannels extends Error {
+  constructor(threadId: string, channels: string[]);
+  threadId: string;
+  channels: string[];
 }
 
 /** A thread does not wait for the decision that a resume gave. Nothing has run. */

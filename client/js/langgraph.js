@@ -15,10 +15,10 @@ import { giveIds, nameOf } from "./threads/messages.js";
 import { START, atRest, published } from "./threads/publishing.js";
 import { BEGINNING, Reader } from "./threads/reader.js";
 import { Recorder } from "./threads/recorder.js";
-import { ASK_AGAIN, DECIDED, EDITED, SEEN, runOf } from "./threads/run.js";
+import { ASK_AGAIN, CHANNELS, DECIDED, EDITED, SEEN, runOf } from "./threads/run.js";
 import { checkUnchanged, guardEdits, isRun, latestFor, listsForInput, notingCaller, takeInput } from "./threads/start.js";
 import { refuseRun } from "./threads/takeover.js";
-import { Writer } from "./threads/writer.js";
+import { Writer, split } from "./threads/writer.js";
 
 export { graphHandler } from "./graph-handler.js";
 export { CausewayStore } from "./store.js";
@@ -37,6 +37,28 @@ export class AmbiguousResume extends Error {
     this.threadId = threadId;
     this.checkpointIds = checkpointIds;
   }
+}
+
+export class UnmergedChannels extends Error {
+  name = "UnmergedChannels";
+
+  /** @param {string} threadId @param {string[]} channels */
+  constructor(threadId, channels) {
+    super(`the thread ${threadId} went on at several sites, and a merge would drop one site's updates of: ${channels.join(", ")}. ` +
+      "Give CausewaySaver channels: builder.channels to merge them by their reducers, and onConflict for those that a reducer cannot merge. " +
+      "For this thread alone, or for a DeltaChannel, write these channels with updateState");
+    this.threadId = threadId;
+    this.channels = channels;
+  }
+}
+
+/**
+ * Refuses to go on from a merge that drops a reducer's updates, unless the caller has settled that channel.
+ * @param {string} threadId @param {Record<string, any>} note @param {(string | undefined)[]} settled
+ */
+function checkMerge(threadId, note, settled) {
+  const unmerged = (note.unmerged ?? []).filter((name) => !settled.includes(name));
+  if (unmerged.length) throw new UnmergedChannels(threadId, unmerged);
 }
 
 export class StaleResume extends Error {
@@ -94,6 +116,9 @@ export class CausewaySaver extends BaseCheckpointSaver {
       const latest = !ns && (!id || id === this.#reader(link).heads()[0]?.id), entry = !latest && await find(link, config);
       const found = await link.reading(() => (latest ? this.#latest(link, Boolean(id), config) : entry && this.#reader(link).stored(entry)));
       if (!found) return undefined;
+      // A run from a named checkpoint also looks whether that is the latest one, with a checkpoint_id that is undefined.
+      const onlyLooks = !id && "checkpoint_id" in config.configurable;
+      if (isRun(config) && !onlyLooks) checkMerge(link.id, runOf(found.config).note, [runOf(config).resolved]);
       if (SEEN in config.configurable) found.config.configurable[SEEN] ??= "{}"; // LangGraph would otherwise hand the caller's old note on
       const unmerged = () => [...link.thread.heads(""), ...this.#reader(link).waiting()];
       if (latest || (await link.reading(unmerged)).includes(entry)) link.thread.visited.delete(found.checkpoint.id);
@@ -118,7 +143,8 @@ export class CausewaySaver extends BaseCheckpointSaver {
   async #latest(link, hasId, config) {
     const named = hasId && !runOf(config).note.waiting;
     if (link.thread.version && !link.thread.conversation.ordered && this.#reader(link).unseen().length) await link.relist();
-    return latestFor(this.#reader(link), named, config);
+    const channels = { ...config.configurable[CHANNELS], ...this.#rules.channels };
+    return latestFor(new Reader(link, { ...this.#rules, channels }), named, config);
   }
 
   async *list(config, { limit = Infinity, before = undefined, filter = {} } = {}) {
@@ -156,6 +182,8 @@ export class CausewaySaver extends BaseCheckpointSaver {
   async put(config, given, metadata, newVersions) {
     const { thread_id, checkpoint_ns: ns = "", checkpoint_id: parent } = needed(config, "thread_id");
     const checkpoint = copyCheckpoint(given), { id, channel_values: values } = checkpoint, channel = this.#rules.messages, run = runOf(config);
+    const { note } = split(checkpoint), updated = metadata.source === "update" ? Object.keys(newVersions) : [];
+    if (note.of === parent) checkMerge(textOfId(thread_id), note, [run.resolved, ...updated]); // getTuple refuses only the runs that it recognises
     if (metadata.source === "input") takeInput(values[channel], values[START]?.[channel], run);
     if (channel && !ns) for (const update of [values[channel], values[START]?.[channel]]) giveIds(update);
     const known = this.#links.get(textOfId(thread_id)), asks = metadata.source === "input" && isRun(config) && channel && !ns;
@@ -217,6 +245,7 @@ export class CausewaySaver extends BaseCheckpointSaver {
     const { thread_id, checkpoint_ns: ns = "", checkpoint_id: id } = needed(config, "thread_id", "checkpoint_id");
     const task = { task: taskId, path, writes: [...writes] }, run = runOf(config);
     if (run.note.waiting && writes.some(([channel]) => channel === RESUME)) throw new AmbiguousResume(textOfId(thread_id), run.note.waiting);
+    checkMerge(textOfId(thread_id), run.note, [run.resolved, ...writes.map(([channel]) => channel)]); // an update stores its writes first
     for (const [channel, update] of writes) if (channel === this.#rules.messages && !ns) giveIds(update);
     task.writes = withoutFiles(task.writes);
     await this.#with(thread_id, (link) => this.#persist(link, config, id, [task], async (manner) => {

@@ -82,7 +82,7 @@ for (const { name, delta, before, steps } of stories) {
 
     /** Each step has a new worker. */
     async function run(step, site = 0) {
-      const graph = builder.compile({ checkpointer: new CausewaySaver(clients[site], { prefix: "" }), interruptBefore: before });
+      const graph = builder.compile({ checkpointer: new CausewaySaver(clients[site], { prefix: "", channels: builder.channels }), interruptBefore: before });
       const config = { configurable: { thread_id: id, resolved: step.resolved } }, resume = step.resume && new Command({ resume: step.resume });
       if (step.say) await graph.invoke({ messages: [new HumanMessage(step.say)] }, config);
       else if (step.ask) {

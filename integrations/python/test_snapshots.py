@@ -149,5 +149,5 @@ def test_an_update_during_a_run_is_a_branch_that_only_the_merge_joins(
 
     merged = graph.get_state(thread(name))
     assert sorted(merged.values["delta"]) == sorted({*of_run, *of_update})
-    assert merged.values["plain"] == of_update  # the saver lacks the option channels, so the later value wins
+    assert merged.values["plain"] == of_update  # the reducer cannot repeat both branches, so the later value is shown
     assert "plain" in merged.metadata["conflicts"]

@@ -200,7 +200,7 @@ def test_cuts(name: str) -> None:
     assert texts(merged.values) == ["re hello", *first, *second]
     assert [merged.values[key] for key in ("visits", "cart", "mood")] == [3, [long, "tea", "tea"], "sad"]
     assert list(merged.metadata["conflicts"]) == ["mood"]
-    assert list(agent().get_state(config).metadata["conflicts"]) == ["cart", "mood", "visits"]
+    assert agent().get_state(config).values == merged.values
     hooked = agent(channels=builder().channels, on_conflict=lambda c: f"{c.base} {c.earlier} {c.later}")
     assert hooked.get_state(config).values["mood"] == "calm glad sad"
 
@@ -208,7 +208,9 @@ def test_cuts(name: str) -> None:
         say(one, name, "buy1", visits=1, cart=Overwrite([]))
         say(two, name, "more", visits=1, cart=["jam"])
     assert list(one.get_state(config).metadata["conflicts"]) == ["__interrupt__", "cart"]
-    assert "re buy1" not in say(one, name, "last"), "a call without a result"
+    config["configurable"]["resolved"] = "cart"
+    last = one.invoke({"messages": [("user", "last")]}, config)
+    assert "re buy1" not in texts(last), "a call without a result"
     assert {"buy1", "more"} <= set(state(name))
     assert agent().get_state(config).values["visits"] == 5
     assert len(one.checkpointer.branches(config)) == 1

@@ -21,6 +21,8 @@ export const CONTROL = /^(__|branch:|join:|start:)/; // the channels by which La
 export class Merge {
   /** @type {Set<string>} */
   conflicts = new Set();
+  /** @type {Set<string>} the conflicts in which a reducer's updates may have been dropped */
+  unmerged = new Set();
   /** @type {Set<string>} the DeltaChannels, which deltaHistory merges */
   deltas = new Set();
   /** @type {Set<string>} */
@@ -55,7 +57,7 @@ export class Merge {
       for (const [channel, later] of await this.#decoded(heads[at])) {
         const sides = { threadId: this.threadId, channel, base: base.get(channel), earlier: merged.get(channel), later };
         const combined = await this.#combined(sides, branches);
-        merged.set(channel, combined ? combined.value : await this.#chosen(sides));
+        merged.set(channel, combined ? combined.value : await this.#chosen(sides, branches));
         for (const [i, side] of [sides.earlier, later].entries()) if (!combined && !same(side, merged.get(channel))) lost[i].push(channel);
       }
       this.#noteRemovals(branches[0], lost[0], false);
@@ -110,6 +112,7 @@ export class Merge {
       const snapshots = branches[0].map((one) => this.values.archive.checkpoints.get(one)).filter(({ values }) => channel in values);
       const updated = (await Promise.all(snapshots.map(({ metadata }) => this.values.decode(metadata)))).some(({ source }) => source === "update");
       if (updated || first.size && later.some(overwrites) || [...first.keys()].some((task) => second.has(task))) this.conflicts.add(channel);
+      if (this.conflicts.has(channel) && channel !== this.rules.messages) this.unmerged.add(channel); // the session has all messages
     }
   }
 
@@ -123,7 +126,7 @@ export class Merge {
     if (earlier === undefined || same(earlier, base)) return { value: later };
     if (same(later, base)) return { value: earlier };
     // A worker of 0.2.0 makes a branch without any cut, and its program names no channels. Most reducers add.
-    const old = branches.flat().some((one) => this.values.archive.checkpoints.get(one).legacy);
+    const old = this.#hasLegacy(branches);
     if (channel?.operator || old && !channel && (Array.isArray(base) ? base.length : typeof base === "number" && base)) {
       const reduce = (value, updates) => (channel ? this.#reduce(channel, value, updates) : this.#add(value, updates));
       const [first, second] = await Promise.all(branches.map((branch) => this.#updates(name, branch)));
@@ -134,10 +137,15 @@ export class Merge {
     return undefined;
   }
 
-  /** @param {import("../langgraph.js").Conflict} sides */
-  #chosen(sides) {
+  /** @param {string[][]} branches */
+  #hasLegacy(branches) { return branches.flat().some((one) => this.values.archive.checkpoints.get(one).legacy); }
+
+  /** @param {import("../langgraph.js").Conflict} sides @param {string[][]} branches */
+  #chosen(sides, branches) {
     if (this.rules.onConflict) return this.rules.onConflict(sides);
     this.conflicts.add(sides.channel);
+    const { channels } = this.rules, mayReduce = channels[sides.channel]?.operator || !Object.keys(channels).length;
+    if (mayReduce && !this.#hasLegacy(branches)) this.unmerged.add(sides.channel);
     return sides.later;
   }
 

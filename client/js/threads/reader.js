@@ -126,6 +126,7 @@ export class Reader {
         versions[channel] ??= 0;
       }
       note.merged = heads.slice(1).map(({ id }) => id);
+      if (merge.unmerged.size) note.unmerged = [...merge.unmerged].sort();
     }
     const deferred = later === "defer" ? [...this.thread.conversation.lines] : [], names = later ? this.later() : [];
     this.#deferred = new Set(deferred.filter(([, { stored }]) => stored.role !== "tool").map(([name]) => name));
@@ -136,7 +137,7 @@ export class Reader {
     if (heads.length > 1 || waiting.length || heads[0].unresolved) this.#listConflicts(found.metadata, heads, merge.conflicts, waiting, note);
     if (waiting.length && !named) this.#guard(found, heads[0], waiting, note);
     if (Object.keys(note).length) versions[NOTE + JSON.stringify({ of: heads[0].id, ...note })] = 0;
-    const told = Object.entries(note).filter(([key]) => ["merged", "woven", "waiting", "later", "deferred"].includes(key));
+    const told = Object.entries(note).filter(([key]) => ["merged", "unmerged", "woven", "waiting", "later", "deferred"].includes(key));
     if (told.length) found.config.configurable[SEEN] = JSON.stringify({ of: heads[0].id, ...Object.fromEntries(told) });
     return found;
   }

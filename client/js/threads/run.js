@@ -9,6 +9,7 @@ export const INPUT = "new_input"; // the run begins with new input, so calls wit
 export const ASK_AGAIN = "__causeway_ask_again"; // the questions that serve is to take up when the run has ended
 export const EDITED = "__causeway_edited"; // the id of a checkpoint that must not be resumed, because its messages have changed
 export const DECIDED = "__causeway_decided"; // the run carries out the decisions that the session has
+export const CHANNELS = "__causeway_channels"; // the channels of the graph that runs
 export const SEEN = "__causeway_seen"; // the reader's note on the state from which the run goes on
 
 /**

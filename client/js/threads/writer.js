@@ -388,7 +388,7 @@ const noteIn = (versions, prefix) => JSON.parse(Object.keys(versions).find((key)
  * The reader's note, the versions of the channels, and the other fields except for the values.
  * @param {Checkpoint} checkpoint
  */
-function split({ channel_versions: versions = {}, versions_seen: seen = {}, ...rest }) {
+export function split({ channel_versions: versions = {}, versions_seen: seen = {}, ...rest }) {
   const real = (some) => Object.fromEntries(Object.entries(some).filter(([key]) => !key.startsWith(NOTE)));
   delete rest.channel_values;
   const versions_seen = Object.fromEntries(Object.entries(seen).map(([node, some]) => [node, real(some)]));

@@ -124,7 +124,8 @@ test("cuts", async () => {
     await say(two, name, "more", { visits: 1, cart: ["jam"] });
   });
   assert.deepEqual(await conflicts(one), ["__interrupt__", "cart"]);
-  assert.deepEqual((await say(one, name, "last")).slice(-5), ["buy1", "more", "re more", "last", "re last"]);
+  const last = await one.invoke({ messages: [new HumanMessage("last")] }, { configurable: { thread_id: name, resolved: "cart" } });
+  assert.deepEqual(texts(last).slice(-5), ["buy1", "more", "re more", "last", "re last"]);
   assert.equal((await agent().getState(config)).values.visits, 5);
   assert.equal((await one.checkpointer.branches(config)).length, 1);
   assert.deepEqual((await call("GET", name)).conflicts, []);

@@ -52,6 +52,19 @@ class StaleResume(CausewayError):
         )
 
 
+class UnmergedChannels(CausewayError):
+    """Two branches of a LangGraph thread changed channels, and going on would drop one branch's updates."""
+
+    def __init__(self, thread_id: str, channels: list[str]) -> None:
+        self.thread_id, self.channels = thread_id, channels
+        super().__init__(
+            f"the thread {thread_id!r} went on at several sites, and a merge would drop one site's updates of: "
+            f"{', '.join(channels)}. Give CausewaySaver channels=builder.channels to merge them by their reducers, "
+            "and on_conflict for those that a reducer cannot merge. For this thread alone, or for a DeltaChannel, "
+            "write these channels with update_state"
+        )
+
+
 class Problem(CausewayError):
     """An error answer of a node. Go by ``code``; docs/reference/errors.md lists them."""
 

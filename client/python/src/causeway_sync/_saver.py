@@ -23,7 +23,7 @@ from langgraph.checkpoint.serde.base import SerializerProtocol
 from ._agenda import AFTER_APPROVALS
 from ._approvals import Approval
 from ._core import Pause, Steps
-from ._errors import AmbiguousResume, CausewayError, Problem, StaleResume
+from ._errors import AmbiguousResume, CausewayError, Problem, StaleResume, UnmergedChannels
 from ._homes import MISSING
 from ._session import SessionCalls
 from ._threads import approvals, deltas, edits
@@ -39,11 +39,11 @@ from ._threads.reader import BEGINNING, READ, Reader, config_of
 from ._threads.recorder import Recorder
 from ._threads.resumes import Policy, Step
 from ._threads.run import ASK_AGAIN, DECIDED, SEEN, run_of
-from ._threads.start import Start, View
+from ._threads.start import CHANNELS, Start, View
 from ._threads.takeover import refuse_run
 from ._threads.thread import Draft, Thread
 from ._threads.values import Values
-from ._threads.writer import Task, Writer
+from ._threads.writer import Task, Writer, note_in
 
 NO_TASK = "00000000-0000-0000-0000-000000000000"  # LangGraph's id for the writes of a Command
 
@@ -84,6 +84,7 @@ class SaverSteps:
 
     def get(self, config: RunnableConfig, caller: Start | View | None) -> Steps[CheckpointTuple | None]:
         (ns, id), travels = _place(config), False
+        self.rules = replace(self.rules, channels={**config["configurable"].get(CHANNELS, {}), **self.rules.channels})
         yield from self.link.refresh()
         asks = isinstance(caller, Start) and not caller.resumes and not ns and self.rules.messages
         if asks and self.thread.taken_over and not run_of(config).serving:  # `serve` heeds takeovers itself
@@ -109,12 +110,19 @@ class SaverSteps:
             origin = self.thread.archive.checkpoints.get(("", found.checkpoint["id"])) if found else None
             run = run_of({"configurable": config["configurable"] | (found.config["configurable"] if found else {})})
             yield from self.link.reading(lambda: approvals.check_resume(self.reader, origin, decisions, run))
+        if found and isinstance(caller, Start):
+            self._check_merge(run_of(found.config).note, {run_of(config).resolved})
         if found and not travels:
             values = caller.decisions if isinstance(caller, Start) else {}
             yield from self.recorder.prepare(found, values, trusted=DECIDED in config["configurable"])
         if found and not isinstance(caller, View):
             yield from insert_files(self.link.home, [found.checkpoint["channel_values"], found.pending_writes])
         return found
+
+    def _check_merge(self, note: Mapping[str, Any], settled: AbstractSet[str]) -> None:
+        """Refuses to go on from a merge that drops a reducer's updates, unless the caller has settled that channel."""
+        if unmerged := [name for name in note.get("unmerged", ()) if name not in settled]:
+            raise UnmergedChannels(self.link.home.id, unmerged)
 
     def _check_edits(self, found: CheckpointTuple, caller: Start | View | None, travels: bool) -> None:
         """Refuses to resume a run whose messages have changed, and tells the writer which revisions were read."""
@@ -214,6 +222,8 @@ class SaverSteps:
         self, config: RunnableConfig, checkpoint: Checkpoint, metadata: CheckpointMetadata, changed: ChannelVersions
     ) -> Steps[RunnableConfig]:
         (ns, parent), id, link = _place(config), checkpoint["id"], self.link
+        if (note := note_in(checkpoint)).get("of") == parent:  # `get` refuses only the runs that it recognises
+            self._check_merge(note, {run_of(config).resolved, *(changed if metadata.get("source") == "update" else ())})
         checkpoint = {**checkpoint, "channel_values": without_files(checkpoint["channel_values"])}
         fork = self.thread.visited.pop(parent or "", None)
         if not fork and not ns and metadata.get("source") == "fork" and (ns, parent) in self.thread.archive.continued:
@@ -260,6 +270,7 @@ class SaverSteps:
         waiting, written = run_of(config).note.get("waiting"), {channel for channel, _ in task.writes}
         if waiting and (written == {INTERRUPT} or (RESUME in written and task.id == NO_TASK)):
             raise AmbiguousResume(self.link.home.id, waiting)
+        self._check_merge(run_of(config).note, {run_of(config).resolved, *written})  # an update stores its writes first
         entry = yield from self._look_for((ns, id))
         if not entry and id not in self.link.erased:
             # LangGraph stores in the background, so writes can overtake their checkpoint. Nothing can read them without

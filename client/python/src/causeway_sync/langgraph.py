@@ -22,7 +22,7 @@ from ._async_client import AsyncClient
 from ._both import Both
 from ._client import Client
 from ._core import Steps
-from ._errors import AmbiguousResume, StaleResume
+from ._errors import AmbiguousResume, StaleResume, UnmergedChannels
 from ._graph_handler import GraphHandler
 from ._homes import Home, Homes
 from ._saver import SaverSteps
@@ -31,7 +31,7 @@ from ._threads.link import Link
 from ._threads.merge import Conflict, Rules
 from ._threads.pool import Pool
 from ._threads.publishing import published
-from ._threads.start import caller_of, noting_caller
+from ._threads.start import caller_of, noting_caller, with_channels
 from ._threads.values import is_plain
 from ._threads.writer import Task
 from ._tool_claims import ToolClaims
@@ -44,6 +44,7 @@ __all__ = [
     "GraphHandler",
     "StaleResume",
     "ToolClaims",
+    "UnmergedChannels",
     "published",
 ]
 
@@ -61,10 +62,12 @@ class CausewaySaver(BaseCheckpointSaver[str]):
     thread gets the ``labels``, which may depend on T, and expires after ``ttl``, such as "720h", without a write.
 
     The channel named by ``messages`` is the session's conversation. By default that is "messages", but with a ``serde``
-    of another class, which may encrypt, it is none. After a cut, other channels merge by the reducers in ``channels``
-    (give ``builder.channels``), or else get the value that ``on_conflict`` returns. With a ``secret``, checkpoints are
-    signed, so that others who may write to the session cannot make any. ``publish`` gets a new message and the nodes
-    that run next, and says whether the message goes into the conversation now.
+    of another class, which may encrypt, it is none. After a cut, other channels merge by the reducers of the graph that
+    reads them, or by those in ``channels``, or else get the value that ``on_conflict`` returns. A run that would drop a
+    reducer's updates raises `UnmergedChannels`.
+
+    With a ``secret``, checkpoints are signed, so that others who may write to the session cannot make any. ``publish``
+    gets a new message and the nodes that run next, and says whether the message goes into the conversation now.
 
     With ``keep_approvals``, a run that waits at an interrupt lasts until somebody decides: `GraphHandler` answers
     further messages afterwards, and `ToolClaims` does not give up an approved call while the core is away.
@@ -122,10 +125,10 @@ class CausewaySaver(BaseCheckpointSaver[str]):
         return (yield from self._homes.ids())
 
     def get_tuple(self, config: RunnableConfig) -> CheckpointTuple | None:
-        return self._run(_thread(config), SaverSteps.get, config, caller_of(config))
+        return self._run(_thread(config), SaverSteps.get, with_channels(config), caller_of(config))
 
     async def aget_tuple(self, config: RunnableConfig) -> CheckpointTuple | None:
-        return await self._arun(_thread(config), SaverSteps.get, config, caller_of(config))
+        return await self._arun(_thread(config), SaverSteps.get, with_channels(config), caller_of(config))
 
     def list(
         self,

@@ -46,6 +46,7 @@ class Merge:
     def __init__(self, thread_id: str, values: Values, rules: Rules) -> None:
         self.thread_id, self.values, self.rules, self.archive = thread_id, values, rules, values.archive
         self.conflicts: set[str] = set()
+        self.unmerged: set[str] = set()  # the conflicts in which a reducer's updates may have been dropped
         self.deltas: set[str] = set()  # the DeltaChannels, which `deltas.history` merges
         self._removed: dict[bool, set[str]] = {True: set(), False: set()}  # by whether the removal counts
 
@@ -117,6 +118,7 @@ class Merge:
             first, second = self._updates(channel, ours), self._updates(channel, theirs)
             if (first and any(_overwrites(one) for some in second.values() for one in some)) or first.keys() & second:
                 self.conflicts.add(channel)
+        self.unmerged.update(self.conflicts & self.deltas - {self.rules.messages})  # the session has all messages
 
     def _channel(
         self, name: str, sides: tuple[Any, ...], ours: AbstractSet[Place], theirs: AbstractSet[Place]
@@ -147,6 +149,8 @@ class Merge:
             conflict = Conflict(self.thread_id, name, None if base is ABSENT else base, earlier, later)
             return self.rules.on_conflict(conflict), True
         self.conflicts.add(name)
+        if not old and (reduce or not self.rules.channels):  # without the channels, any of them may have a reducer
+            self.unmerged.add(name)
         return later, True
 
     def _updates(self, channel: str, branch: AbstractSet[Place]) -> dict[str, list[Any]]:

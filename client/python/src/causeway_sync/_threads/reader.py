@@ -117,6 +117,8 @@ class Reader:
                 if name in merge.deltas:
                     values.pop(name, None)  # LangGraph then asks for the writes of all branches
             note["merged"] = [head["id"] for head in heads[1:]]
+            if merge.unmerged:
+                note["unmerged"] = sorted(merge.unmerged)
         if channel := self.rules.messages:
             self._weave(channel, heads, values, merge, note, has_input)
             if "seen" in note:
@@ -128,7 +130,7 @@ class Reader:
             self._guard(found, heads[0], waiting, note)
         if note:
             versions[NOTE + text_of({"of": heads[0]["id"], **note})] = ""
-        if told := {key: note[key] for key in ("merged", "woven", "waiting") if key in note}:
+        if told := {key: note[key] for key in ("merged", "unmerged", "woven", "waiting") if key in note}:
             found.config["configurable"][SEEN] = text_of({"of": heads[0]["id"], **told})
         return found
 

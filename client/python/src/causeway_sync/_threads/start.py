@@ -1,4 +1,5 @@
-"""Finds out why a state is read: for a run with new input, for a resume, or for ``get_state``.
+"""Finds out why a state is read: for a run with new input, for a resume, or for ``get_state``. Also finds the
+channels of the graph that reads it.
 
 LangGraph does not tell a checkpointer, so this module looks at the call stack. Approvals do not depend on that: a
 caller that is not recognised gets the state at which the run paused.
@@ -6,9 +7,10 @@ caller that is not recognised gets the state at which the run paused.
 
 import inspect
 import re
-from collections.abc import Callable
+from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
 from functools import wraps
+from types import FrameType
 from typing import Any
 
 from langchain_core.runnables import RunnableConfig
@@ -16,6 +18,7 @@ from langchain_core.runnables import RunnableConfig
 from .internals import check_internals, unsupported
 
 CALLER = "__causeway_caller"  # the key of "configurable" that carries the caller through a subclass
+CHANNELS = "__causeway_channels"  # the key of "configurable" that has the channels of the calling graph
 INTERRUPT_ID = re.compile("[0-9a-f]{32}")
 DEPTH = 12  # frames between LangGraph's loop and the checkpointer, with room for wrappers and tracing
 
@@ -58,13 +61,28 @@ def caller_of(config: RunnableConfig) -> Start | View | None:
     return noted if isinstance(noted, Start | View) else _on_stack()
 
 
-def _on_stack() -> Start | View | None:
+def with_channels(config: RunnableConfig) -> RunnableConfig:
+    """Adds the channels of the graph that is reading a state to the config, if they can be found."""
+    for frame in _frames_of_langgraph():
+        reader = frame.f_locals.get("self")  # a run's loop, or a graph
+        channels = getattr(reader, "specs", None) or getattr(reader, "channels", None)
+        if isinstance(channels, Mapping):
+            return {**config, "configurable": {CHANNELS: channels, **config.get("configurable", {})}}
+    return config
+
+
+def _frames_of_langgraph() -> Iterator[FrameType]:
+    """Yields LangGraph's frames among the callers, the nearest first."""
     frame = inspect.currentframe()
-    for _ in range(DEPTH):
+    for _ in range(DEPTH + 1):
         if not frame or not (frame := frame.f_back):
-            break
-        if not frame.f_globals.get("__name__", "").startswith("langgraph.pregel"):
-            continue
+            return
+        if frame.f_globals.get("__name__", "").startswith("langgraph.pregel"):
+            yield frame
+
+
+def _on_stack() -> Start | View | None:
+    for frame in _frames_of_langgraph():
         check_internals()
         if frame.f_code.co_name in ("get_state", "aget_state"):
             return View()
@@ -84,7 +102,7 @@ def noting_caller(method: Callable[..., Any]) -> Callable[..., Any]:
     def read(self: object, config: RunnableConfig, *args: Any, **kwargs: Any) -> Any:
         if caller := _on_stack():
             config = {**config, "configurable": {**config.get("configurable", {}), CALLER: caller}}
-        return method(self, config, *args, **kwargs)
+        return method(self, with_channels(config), *args, **kwargs)
 
     @wraps(method)
     async def read_async(*args: Any, **kwargs: Any) -> Any:

@@ -394,6 +394,11 @@ def _note(checkpoint: Checkpoint, prefix: str) -> dict[str, Any]:
     return next((json.loads(key.removeprefix(prefix)) for key in keys), {})
 
 
+def note_in(checkpoint: Checkpoint) -> dict[str, Any]:
+    """The reader's note on the state from which a checkpoint goes on."""
+    return _split(checkpoint)[0]
+
+
 def _split(checkpoint: Checkpoint) -> tuple[dict[str, Any], ChannelVersions, dict[str, Any]]:
     """The reader's note, the versions of the channels, and the other fields except for the values."""
 
