@@ -2,6 +2,7 @@ package dense
 
 import (
 	"encoding/json"
+	"errors"
 	"maps"
 	"slices"
 
@@ -174,8 +175,15 @@ func (w *world) checkLabelWasWritten(n *node, key string, v session.Variant) {
 
 // checkChoice chooses a value at a copy of a node.
 func (w *world) checkChoice(n *node, c session.Conflict, v session.Variant) {
-	chooser := n.snapshot()
-	_, err := chooser.write(session.Command{Space: space, Session: id, Do: n.choiceOf(c, v)})
+	chooser, choice := n.snapshot(), n.choiceOf(c, v)
+	_, err := chooser.write(session.Command{Space: space, Session: id, Do: choice})
+	if patch, relabels := choice.(session.PatchLabels); relabels && errors.Is(err, session.ErrSessionErased) {
+		escapes, unread := n.head().EscapesErasure(n.Tx, space, id, session.Relabel{Set: patch.Set})
+		n.must(unread)
+		if escapes { // no change of a label may take turns away from an erasure that is due
+			return
+		}
+	}
 	chooser.must(err)
 	doc := chooser.View(id)
 	if got, want := shownAt(doc, c), offeredJSON(v); got != want {
