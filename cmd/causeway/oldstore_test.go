@@ -64,7 +64,7 @@ func newOldStore(t *testing.T) *oldStore {
 		"till": {s.till.URL, s.till.Dir, s.till.Config.Redis.Listen},
 	}
 	s.vars = map[string]string{
-		"dir": t.TempDir(), "long": strings.Repeat("n", session.MaxNameBytes-8), "large": largeText("stock"),
+		"dir": t.TempDir(), "long": strings.Repeat("n", session.MaxNameBytes), "large": largeText("stock"),
 		"hook": e2etest.Serve(t, http.HandlerFunc(func(http.ResponseWriter, *http.Request) {})),
 	}
 	return s
