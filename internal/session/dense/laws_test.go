@@ -182,7 +182,7 @@ func (w *world) checkCopy() {
 		x, _ := op.Body.(session.Edit)
 		return len(x.Metadata) > 0
 	})
-	if !n.head().HasRemovals() && !editsMetadata && !w.plan.has("type", "label", "ask", "turn") {
+	if !n.head().HasRemovals() && !editsMetadata && !w.plan.has("type", "label", "ask", "turn", "ask-staff", "staff-reply") {
 		enginetest.ComesInEqual(n.Replica, 1+len(w.ops)%5, 1+len(w.plan)%5)
 		return
 	}
@@ -213,7 +213,7 @@ func (w *world) checkUpgrades() {
 	}
 	w.checkListOfSystemMessagesIsMade(n)
 	// The releases that merged each try as a write of its own had no removals, no changes of labels and no gaps.
-	if w.plan.has("retry") && !n.head().HasRemovals() && !w.plan.has("label", "ask", "turn", "erase-asker", "release", "vanish") {
+	if w.plan.has("retry") && !n.head().HasRemovals() && !w.plan.has("label", "ask", "ask-staff", "staff-reply", "turn", "erase-asker", "release", "vanish") {
 		w.checkTriesAreMerged(n)
 	}
 }

@@ -30,7 +30,8 @@ func (in input) staffReply() []session.Command {
 // checkWaiting checks that the session is on the waiting list exactly if staff have not dealt with some question.
 func (w *world) checkWaiting() {
 	n := w.nodes[0]
-	if n.shown.Status != spec.Visible || !w.plan.has("ask-staff") || !w.keepsKeys() || w.plan.has("compact", "cut", "redact", "retry", "vanish") {
+	removesQuestions := w.plan.has("clear", "rewrite", "renew", "compact", "cut", "redact", "erase-asker")
+	if n.shown.Status != spec.Visible || !w.plan.has("ask-staff") || removesQuestions || w.plan.has("retry", "reuse-key", "vanish") {
 		return
 	}
 	var pages []vclock.Vector
