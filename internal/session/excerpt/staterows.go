@@ -141,12 +141,16 @@ func (s *stateRows) addLostValues(row Row, c *session.CopiedChange) {
 	if c.Again != nil && s.messages[c.Again.Message.ID] != nil {
 		add(c.Again.Message.ID, c.Again.Message.Content, s.messages[c.Again.Message.ID].Content)
 	}
-	if c.Open == nil {
-		return
+	s.addLostLabels(row, c.Labels)
+	if c.Open != nil {
+		s.addLostLabels(row, c.Open.Labels)
 	}
-	for _, key := range session.SortedKeys(c.Open.Labels) {
-		if c.Open.Labels[key] != s.whole.Session.Labels[key] {
-			s.add(row, roleConflict, key, c.Open.Labels[key])
+}
+
+func (s *stateRows) addLostLabels(row Row, labels map[string]string) {
+	for _, key := range session.SortedKeys(labels) {
+		if labels[key] != s.whole.Session.Labels[key] {
+			s.add(row, roleConflict, key, labels[key])
 		}
 	}
 }
