@@ -10,6 +10,9 @@ import (
 	"time"
 
 	badger "github.com/dgraph-io/badger/v4"
+
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/store/badgerdb"
 )
 
 // ErrLongView says that [Store.Rewrite] has to wait for the end of a [Store.LongView].
@@ -125,17 +128,37 @@ func (s *Store) MostlyDead(ctx context.Context) (dead bool, err error) {
 func (s *Store) liveBytes(ctx context.Context, keys int64) (live uint64, counted bool, err error) {
 	snap := s.hold()
 	defer s.drop(snap)
+	for {
+		check := snap.base.db.Check().BeginScan(badgerdb.Scan{})
+		live, counted, err = reader{store: s, snap: snap}.countLive(ctx, keys, check)
+		if errors.Is(err, session.ErrCorrupt) { // Badger has panicked, perhaps over a block that it read ahead
+			err = cmp.Or(check.Reach(nil), err)
+		}
+		if !errors.Is(err, badgerdb.ErrReadAgain) {
+			return live, counted, err
+		}
+	}
+}
+
+// countLive is one pass of [Store.liveBytes].
+func (r reader) countLive(ctx context.Context, keys int64, check *badgerdb.ScanCheck) (live uint64, counted bool, err error) {
 	defer func() { err = caught(recover(), nil, err) }()
 	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
-	r, it := reader{store: s, snap: snap}, snap.base.txn.NewIterator(badger.IteratorOptions{})
+	it := r.snap.base.txn.NewIterator(badger.IteratorOptions{})
 	defer it.Close()
 	for it.Rewind(); it.Valid() && ctx.Err() == nil && keys > 0; it.Next() {
 		keys--
+		if err := check.Reach(it.Item().Key()); err != nil {
+			return 0, false, err
+		}
 		if w, found := r.recent(it.Item().Key()); found {
 			live += uint64(len(w.Value))
 		} else {
 			live += uint64(it.Item().EstimatedSize()) + tableEntryBytes
 		}
 	}
-	return live, !it.Valid(), context.Cause(ctx)
+	if it.Valid() {
+		return live, false, context.Cause(ctx)
+	}
+	return live, true, cmp.Or(check.Reach(nil), context.Cause(ctx))
 }

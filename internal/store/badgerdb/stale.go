@@ -39,8 +39,17 @@ func (db *DB) versions(o badger.IteratorOptions, from []byte, visit func(*badger
 	o.AllVersions = true
 	var last []byte // the key of the last visit
 	var lastVersion uint64
-	pass := func() error {
+	pass := func() (err error) {
 		check := db.check.BeginScan(Scan{Start: from, Version: txn.ReadTs(), Since: o.SinceTs})
+		defer func() { // Badger panics over some damage, also in a block that it only reads ahead
+			cause := recover()
+			if cause == nil {
+				return
+			}
+			if err = check.Reach(nil); err == nil {
+				panic(cause)
+			}
+		}()
 		it := txn.NewIterator(o)
 		defer it.Close()
 		for it.Seek(from); it.Valid(); it.Next() {
