@@ -107,6 +107,8 @@ type EditMessage struct {
 	Content, Metadata []byte
 	// Pin, in place of both, pins or unpins the message and keeps the rest of it.
 	Pin *bool
+	// Outranked says that the message has a later edit. Content then only goes into the changes. Only package copies sets it.
+	Outranked bool
 }
 
 // RedactMessage removes the content of a message.

@@ -51,6 +51,18 @@ func IsUnanswered(id string) bool {
 // IsResent reports whether an id is that of hearsay from a resent history.
 func IsResent(id string) bool { return IsHearsay(id) && !IsUnanswered(id) }
 
+// movedMark begins the random part of the id of a tool result that a core node has stored again, to tie it to the original of
+// its call. Such a result is hearsay too, since the site of that call may have stored it.
+const movedMark = hearsayMark + "9"
+
+// AsMoved returns the id under which a core node stores the result with this id again. All core nodes choose the same one.
+func AsMoved(id string) string {
+	return "fc" + movedMark + string(originalTagOf(id)) + string(originalTagOf(id + "\x00"))[:6]
+}
+
+// IsMoved reports whether an id is from [AsMoved].
+func IsMoved(id string) bool { return strings.HasPrefix(id, "fc"+movedMark) }
+
 // RemovalKind says whether a session has lost anything by its removals.
 type RemovalKind uint8
 
@@ -155,6 +167,16 @@ func (n Unsettled) Drop(tx Tx) error {
 		return err
 	}
 	return tx.Delete(n.Key())
+}
+
+// UnsettledAt returns the note of a session, or nil.
+func UnsettledAt(r Reader, space, id string) (*Unsettled, error) {
+	n := Unsettled{Space: space, Session: id}
+	b, err := r.Get(n.Key())
+	if b == nil || err != nil {
+		return nil, err
+	}
+	return new(n.withValue(b)), nil
 }
 
 // UnsettledFrom lists up to limit notes, starting at the key from.

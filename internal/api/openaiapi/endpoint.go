@@ -96,6 +96,7 @@ type Call struct {
 	headers  headers
 	past     plainPast         // of a chat request
 	cited    []ref             // the stored items whose ids the request has
+	sentAs   map[string]ref    // the same items, by the ids of their drafts
 	ignored  []string          // for TellIgnored
 	chunks   *responses.Chunks // nil unless the client speaks Chat Completions
 	answered bool              // a part of the answer was sent, so no SDK repeats the request

@@ -1,7 +1,6 @@
 package openaiapi
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -14,22 +13,25 @@ import (
 	"github.com/causeway-sync/causeway/internal/session/said"
 )
 
-// A resent history that forks from a chain is stored as a new chain, whose first turn has copies. A label leads a deletion
-// to the forks, and each copy names its original. A fork of a fork inherits both, so one list finds all copies.
+// A resent history that forks from a chain is stored as a new chain, whose first turn has copies; see [session.ForkLabel].
+// A fork of a fork inherits the label and the originals, so one list finds all copies. The node that deletes an original redacts
+// the copies that it has at once. Package copies does the rest after the sync.
 
-const (
-	forkLabel      = "chain.forked_from" // of a fork: the first chain of its family
-	originalMember = "original"          // in the metadata of a copy: the item id of the message that it copies
-)
+func originalOf(metadata []byte) string { return fieldsOf(metadata).text(session.OriginalMember) }
 
-func originalOf(metadata []byte) string { return fieldsOf(metadata).text(originalMember) }
-
-// familyOf returns the value of [forkLabel] for the forks of a chain.
-func familyOf(chain *session.Document) string { return cmp.Or(chain.Labels[forkLabel], chain.ID) }
+// joinFamily labels a turn's new chain, so that a deletion in a family of chains finds it.
+func (t *turn) joinFamily(family string) {
+	if t.labels[session.ForkLabel] == "" {
+		t.labels[session.ForkLabel] = family
+	}
+	session.AddAlias(t.labels, session.ForkLabel, family, session.MaxLabels-MaxAliases)
+}
 
 // markCopies makes a turn's new chain a fork of a related one. Each item up to their last shared answer names its original.
 func (t *turn) markCopies(input []resent.Item, source *ending) {
-	t.labels[forkLabel] = source.family
+	for _, family := range source.families {
+		t.joinFamily(family)
+	}
 	earlier := source.Ending
 	for i, sent := range slices.Backward(input[:source.sharedEnd(input)+1]) {
 		at := earlier.Find(sent)
@@ -40,9 +42,51 @@ func (t *turn) markCopies(input []resent.Item, source *ending) {
 		}
 		if at >= 0 {
 			original := source.originals[source.Items[at].ID]
-			t.input[i].Metadata = modelapi.Joined(t.input[i].Metadata, encode(object{originalMember: original}))
+			t.input[i].Metadata = modelapi.Joined(t.input[i].Metadata, encode(object{session.OriginalMember: original}))
 		}
 	}
+}
+
+// markCitedCopies is for the items of a new chain whose originals the node has not found, as when they are at a cut-off site.
+// An item that came with the id of a chain's message names that message. Questions have no ids, so they name their answer.
+func (t *turn) markCitedCopies(c *Call, input []resent.Item) {
+	var answer ref // the first item of the answer behind the item at i
+	for i, sent := range slices.Backward(input) {
+		d := &t.input[i]
+		at := c.sentAs[d.ID]
+		if sent.Answers() {
+			answer = at
+		}
+		member := session.OriginalMember
+		if at.session == "" && sent.Asks() {
+			at, member = answer, session.AnswerMember
+		}
+		if isChain(at.session) && originalOf(d.Metadata) == "" {
+			at.part = 0
+			t.joinFamily(at.session)
+			d.Metadata = modelapi.Joined(d.Metadata, encode(object{member: at.String()}))
+		}
+	}
+}
+
+// lacksChain reports whether a request cites a chain that has not reached the node. The name is empty if it cites none.
+func (e *Endpoint) lacksChain(c *Call, name string) bool {
+	if name == "" {
+		return false
+	}
+	_, err := e.node.Session(service.WithBrief(service.WithMarks(c.ctx(), 0)), c.space(), name)
+	return absent(err)
+}
+
+// originalTag returns the tag of the id by which a request has named an item of its history, or "".
+func (c *Call) originalTag(d *session.Draft) session.OriginalTag {
+	if call := fieldsOf(d.More).text("call_id"); call != "" {
+		return session.TagOfCall(call)
+	}
+	if at, ok := c.sentAs[d.ID]; ok && at.part == 0 {
+		return session.TagOfMessage(at.session, at.message)
+	}
+	return ""
 }
 
 // redactInForks redacts the copies that other chains have of messages of c.Session.
@@ -59,7 +103,8 @@ func (e *Endpoint) redactInForks(c *Call, ids []string) error {
 	for _, id := range ids {
 		originals[ref{session: c.Session, message: id}.String()] = true
 	}
-	q := service.ListQuery{Label: forkLabel + "=" + familyOf(&chain), Limit: scanPage, ByName: true, Allowance: c.Allowance}
+	family := session.FamiliesOf(chain.ID, chain.Labels)[0]
+	q := service.ListQuery{Label: session.ForkLabel + "=" + family, Limit: scanPage, ByName: true, Allowance: c.Allowance}
 	for {
 		forks, next, err := e.node.Sessions(ctx, c.space(), q)
 		if errors.Is(err, token.ErrMore) { // a token for some names changes no other session
@@ -108,7 +153,7 @@ func (e *Endpoint) redactCopies(c *Call, fork string, originals map[string]bool)
 
 // redactLateCopies redacts the copies among a turn's stored input whose originals were deleted while the model answered.
 func (e *Endpoint) redactLateCopies(ctx context.Context, t *turn, input []session.Draft) error {
-	if t.labels[forkLabel] == "" {
+	if t.labels[session.ForkLabel] == "" {
 		return nil
 	}
 	var cmds []session.Command

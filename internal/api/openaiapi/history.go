@@ -276,7 +276,7 @@ func withoutOwnIDs(items []json.RawMessage) []json.RawMessage {
 		own, reasons := false, false
 		for name, value := range modelapi.Members(raw) {
 			reasons = reasons || name == "type" && string(value) == `"reasoning"`
-			if name == "id" && ownID.Match(bytes.Trim(value, `"`)) {
+			if name == "id" && session.HasEndpointForm(bytes.Trim(value, `"`)) {
 				own = true
 			} else if name != "content" || kindOf(value) != "" { // an import writes null for no content
 				item.Raw(name, value)

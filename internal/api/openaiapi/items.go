@@ -26,6 +26,7 @@ func (e *Endpoint) readItems(c *Call, raw json.RawMessage, param, key string) ([
 	items = withoutFragments(items)
 	signed := bytes.Contains(raw, []byte(`"encrypted_content"`))
 	drafts := make([]session.Draft, len(items))
+	c.sentAs = map[string]ref{}
 	for i := range items {
 		item := unpacked(fieldsOf(items[i]).withoutNulls())
 		given, kind := item.text("id"), item.text("type")
@@ -55,6 +56,9 @@ func (e *Endpoint) readItems(c *Call, raw json.RawMessage, param, key string) ([
 			return nil, err
 		}
 		drafts[i] = draftOf(item, itemID(item.text("type"), key, i), given)
+		if stored {
+			c.sentAs[drafts[i].ID] = at
+		}
 		if stored && isChain(at.session) {
 			drafts[i].Metadata = modelapi.Joined(drafts[i].Metadata, encode(object{copiedFrom: at.session}))
 		}

@@ -277,7 +277,7 @@ func (e *Endpoint) lastQuestion(c *Call, at ref, rec *record) (int, error) {
 func (e *Endpoint) messagesOf(c *Call, at ref, rec *record, from int) (ids []string, err error) {
 	add := func(id string) error {
 		msg, err := e.node.MessageByID(service.WithBrief(c.ctx()), c.space(), at.session, id)
-		if err == nil && !msg.Redacted && (msg.ID == id || !session.IsResent(id)) { // the original of a copy is another response's
+		if err == nil && !msg.Redacted && (msg.ID == id || msg.ID == session.AsMoved(id) || !session.IsResent(id)) { // the original of a copy is another response's
 			ids = append(ids, msg.ID)
 		}
 		return err

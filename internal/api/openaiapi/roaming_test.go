@@ -57,7 +57,7 @@ func TestRoamingChatsMatchOneNode(t *testing.T) {
 	}
 }
 
-var roamingSteps = []string{"nothing", "nothing", "own turn", "trim", "reword", "reword the last turn", "redact", "redact", "second tab", "stop", "tool", "heal"}
+var roamingSteps = []string{"nothing", "nothing", "own turn", "trim", "reword", "reword the last turn", "redact", "redact", "second tab", "stop", "tool", "result", "heal"}
 
 const (
 	office = iota
@@ -348,6 +348,10 @@ func (r *roaming) step(step string) {
 		r.site = rapid.IntRange(office, shop).Draw(r.T, "site")
 		id, _ := callIn(r.chat[len(r.chat)-1])
 		r.chat = r.send(r.site, append(r.chat, object{"role": "tool", "tool_call_id": id, "content": r.mark("r")}))
+	case "result": // it comes with the next question
+		r.chat = r.send(r.site, append(r.chat, says("user", lookUp+r.mark("q"))))
+		id, _ := callIn(r.chat[len(r.chat)-1])
+		r.chat = append(r.chat, object{"role": "tool", "tool_call_id": id, "content": r.mark("o")})
 	case "heal":
 		r.sync()
 		r.unsynced = [2][]string{}

@@ -20,6 +20,11 @@ func (w *author) edit(do session.EditMessage) ([]session.Body, error) {
 		return w.pin(id, *do.Pin)
 	}
 	edit := session.Edit{Message: id, Content: do.Content, Metadata: do.Metadata}
+	if do.Outranked { // as for a pin, the second edit writes the content again
+		edits, err := session.EditsAt(w.Tx, w.Cmd.Space, w.Cmd.Session, id)
+		shown, _ := edits.Content.Shown()
+		return []session.Body{edit, session.Edit{Message: id, Content: shown.Data}}, err
+	}
 	if len(do.Metadata) == 0 || w.Cmd.Said != nil || modelapi.MentionsPin(do.Metadata) {
 		return one(edit), nil
 	}

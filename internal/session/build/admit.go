@@ -105,6 +105,9 @@ func Admit(m *session.Head, cmd *session.Command) error {
 		err = nil
 	}
 	if cmd.Said != nil && cmd.Protect == nil && (err == nil || errors.Is(err, session.ErrSessionExpired)) {
+		if _, edits := cmd.Do.(session.EditMessage); edits && cmd.IfMatch != nil && !versionMatches(cmd, m.Vector) {
+			return session.ErrVersionMoved
+		}
 		return nil
 	}
 	if err != nil {

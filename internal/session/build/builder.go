@@ -106,7 +106,7 @@ func (w *Builder) Ops(env Env, bodies []session.Body) ([]session.Op, error) {
 			op.Clock = op.Made()
 			op.Clock.Trust = clocksync.Unsynced // the op keeps its rank, and no node trusts its time
 		}
-		if err := w.keepContentRank(&op); err != nil {
+		if err := w.keepContentRank(&op, i == len(bodies)-1); err != nil {
 			return nil, err
 		}
 		if err := w.Narrow(&op); err != nil {

@@ -10,6 +10,7 @@ const (
 	textless likeness = 2 // the text of one of them was removed
 	similar  likeness = 3
 	equal    likeness = 4
+	named    likeness = 1 << 8  // the program has sent the hearsay with the id of the message
 	paired   likeness = 1 << 10 // by an earlier step
 )
 

@@ -1,16 +1,18 @@
 package copies
 
 import (
+	"bytes"
 	"cmp"
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/said"
+	"github.com/causeway-sync/causeway/vclock"
 )
 
 // carryOver returns the commands that do to each survivor what clients have done to its copy.
 // Each message gets one command, since each was decided without the others. That is a redaction, or else the earliest edit,
-// because a later edit may keep its metadata.
+// because a later edit may keep its metadata. An edit needs the session's present version, so it comes alone and after all redactions.
 func (w *window) carryOver() (cmds []session.Command, _ error) {
 	var sources []*write // of the commands
 	index := map[string]int{}
@@ -34,7 +36,11 @@ func (w *window) carryOver() (cmds []session.Command, _ error) {
 			}
 		}
 	}
-	return cmds, nil
+	redactions := slices.DeleteFunc(slices.Clone(cmds), func(cmd session.Command) bool { return cmd.IfMatch != nil })
+	if len(redactions) > 0 {
+		return redactions, nil
+	}
+	return cmds[:min(len(cmds), 1)], nil
 }
 
 func (op *write) edits() bool {
@@ -46,10 +52,16 @@ func (op *write) edits() bool {
 func (w *window) commandFor(op *write, do session.Action) session.Command {
 	cmd := session.Command{Space: w.Space, Session: w.Session, Actor: op.Actor, Subject: op.Subject, Do: do}
 	if op.edits() {
-		cmd.Said = new(session.SaidBy(&op.Op))
-		cmd.Said.Op = "" // the stamp shows that the edit was carried over, so it needs no key
+		cmd.Said, cmd.IfMatch = saidAgain(op), &w.Head.Vector // the survivor may be edited before the command is written
 	}
 	return cmd
+}
+
+// saidAgain returns the author and the stamp of an op. The log shows what was carried over, so that needs no key.
+func saidAgain(op *write) *session.Said {
+	by := session.SaidBy(&op.Op)
+	by.Op = ""
+	return &by
 }
 
 // changedBy returns the messages that an op of a feed edits, redacts or removes for their own sake.
@@ -58,13 +70,23 @@ func (w *window) changedBy(feed []*write, i int) []string {
 	if x, edits := op.Body.(session.Edit); edits && op.Fate == session.Intact {
 		return []string{x.Message}
 	}
-	if x, redacts := op.Body.(session.Redact); redacts && (!session.IsResent(x.Message) || !redactsWholeResponse(feed[i:])) {
-		return []string{x.Message}
+	if x, redacts := op.Body.(session.Redact); redacts {
+		moved := w.byID[session.AsMoved(x.Message)] != nil // its survivor is no other response's
+		if !session.IsResent(x.Message) || moved || !redactsWholeResponse(feed[i:]) {
+			return []string{x.Message}
+		}
 	}
-	if x, removes := op.Body.(session.Remove); removes && !x.Settles && x.Scope != session.AllExpired {
-		return x.Messages
+	x, removes := op.Body.(session.Remove)
+	if !removes || x.Settles || x.Scope == session.AllExpired {
+		return nil
 	}
-	return nil
+	ids := slices.Clip(x.Messages)
+	for _, m := range w.messages {
+		if x.Partial && slices.Contains(m.removers, op) { // the clearing does not list all that it takes
+			ids = append(ids, m.id)
+		}
+	}
+	return ids
 }
 
 // redactsWholeResponse reports whether some ops begin with the redaction of a whole response, as when it is deleted or
@@ -110,18 +132,41 @@ func (w *window) actionForSurvivor(op *write, id string) (_ session.Action, surv
 	return session.RedactMessage{ID: survivor}, survivor, nil
 }
 
-// carryEdit returns the part of an edit that no later edit of the survivor replaces, or nil.
+// carryEdit returns the action that repeats an edit on a survivor, or nil if that was done. If the survivor has a later edit, the
+// content only goes into its changes, as at one node.
 func (w *window) carryEdit(op *write, x session.Edit, survivor string, edits *session.StoredEdits) session.Action {
-	notBefore := func(other *write) bool {
-		y, _ := other.Body.(session.Edit)
-		return y.Message == survivor && other.Stamp.Compare(op.Stamp) >= 0
+	var hasLater, carried bool
+	for _, other := range slices.Concat(w.feeds...) {
+		if y, _ := other.Body.(session.Edit); y.Message == survivor {
+			order := other.Stamp.Compare(op.Stamp)
+			hasLater = hasLater || order >= 0
+			carried = carried || order == 0 || other.Imported && other.Deps.Covers(op.Dot) && bytes.Equal(y.Content, x.Content)
+		}
 	}
 	content, edited := edits.Content.Shown()
-	if !edited || !slices.ContainsFunc(slices.Concat(w.feeds...), notBefore) && content.Stamp.Compare(op.Stamp) < 0 {
+	pins := w.isPin(op)
+	if !edited || !hasLater && !pins && content.Stamp.Compare(op.Stamp) < 0 {
 		return session.EditMessage{ID: survivor, Content: x.Content, Metadata: x.Metadata}
 	}
-	if metadata, edited := edits.Metadata.Shown(); len(x.Metadata) == 0 || edited && metadata.Stamp.Compare(op.Stamp) >= 0 {
+	do := session.EditMessage{ID: survivor, Content: x.Content, Metadata: x.Metadata, Outranked: true}
+	if metadata, edited := edits.Metadata.Shown(); edited && metadata.Stamp.Compare(op.Stamp) >= 0 {
+		do.Metadata = nil
+	}
+	if pins || carried || op.Imported { // the op has no content of its own to keep
+		do.Content = content.Data
+	}
+	if len(do.Metadata) == 0 && bytes.Equal(do.Content, content.Data) {
 		return nil
 	}
-	return session.EditMessage{ID: survivor, Content: content.Data, Metadata: x.Metadata}
+	return do
+}
+
+// isPin reports whether an edit only pins or unpins. The next op then writes the same content again, with its earlier rank.
+func (w *window) isPin(op *write) bool {
+	x, _ := op.Body.(session.Edit)
+	next := vclock.Dot{Origin: op.Dot.Origin, Seq: op.Dot.Seq + 1}
+	return len(x.Metadata) > 0 && slices.ContainsFunc(slices.Concat(w.feeds...), func(other *write) bool {
+		y, _ := other.Body.(session.Edit)
+		return other.Dot == next && other.Imported && y.Message == x.Message && bytes.Equal(y.Content, x.Content)
+	})
 }

@@ -8,13 +8,36 @@ import (
 	"github.com/causeway-sync/causeway/internal/session/waiting"
 )
 
-// Next returns the next commands that settle the session of a note, or none if it is settled. node is the actor of the removals.
+// Next returns the next commands that settle the session of a note and its forks, or none if they are settled. node is the actor
+// of the removals. No command depends on another one.
 func Next(r session.Reader, n session.Unsettled, node string) ([]session.Command, error) {
-	m, err := session.HeadAt(r, n.Space, n.Session)
-	if err != nil || m == nil || !m.Visible() {
+	src, err := sourceOf(r, n.Space, n.Session)
+	if src == nil {
 		return nil, err
 	}
-	w, err := readWindow(session.Source{Reader: r, Space: n.Space, Session: n.Session, Head: m}, n.From)
+	cmds, err := settleHearsay(src, n, node)
+	if len(cmds) > 0 || err != nil {
+		return cmds, err
+	}
+	return settleForks(src, n.From, node)
+}
+
+// sourceOf returns nil for a session that is unknown or erased.
+func sourceOf(r session.Reader, space, id string) (*session.Source, error) {
+	m, err := session.HeadAt(r, space, id)
+	if err != nil || m == nil || m.Gone() {
+		return nil, err
+	}
+	return &session.Source{Reader: r, Space: space, Session: id, Head: m}, nil
+}
+
+// settleHearsay is [Next] for the copies whose originals are in the same session.
+func settleHearsay(src *session.Source, n session.Unsettled, node string) ([]session.Command, error) {
+	m := src.Head
+	if !m.HasHearsay || !m.Visible() {
+		return nil, nil
+	}
+	w, err := readWindow(*src, n.From)
 	if err != nil {
 		return nil, err
 	}
@@ -22,6 +45,9 @@ func Next(r session.Reader, n session.Unsettled, node string) ([]session.Command
 		return nil, err
 	}
 	if cmds, err := w.carryOver(); len(cmds) > 0 || err != nil {
+		return cmds, err
+	}
+	if cmds, err := w.moveResults(); len(cmds) > 0 || err != nil {
 		return cmds, err
 	}
 	if w.leavesWaitingList() {
@@ -54,6 +80,7 @@ func (w *window) findCopies() error {
 		resent, batches = append(resent, resentRows(feed)...), append(batches, batchRows(feed)...)
 	}
 	w.dropStopped()
+	w.dropMoved()
 	earlier := func(a, b []*message) int { return a[0].rank().Compare(b[0].rank()) }
 	for _, row := range slices.SortedFunc(slices.Values(resent), earlier) {
 		w.pairResent(row)
@@ -111,8 +138,8 @@ func (a *alignment) dropCopies() {
 	}
 }
 
-// keepNeeded spares an edited message that has no survivor, and a call whose result stays. If only the copy of a call has such
-// a result, the original goes.
+// keepNeeded spares an edited message that has no survivor, and a call whose result stays. If a copy of a call was stored as
+// open, a result may still come for it, so an original without a result goes.
 func (w *window) keepNeeded() {
 	answered := map[string]bool{}
 	for _, m := range w.messages {
@@ -129,6 +156,7 @@ func (w *window) keepNeeded() {
 		}
 		switch {
 		case m.neededCopy == nil || m.drop:
+		case m.intact() && answered[m.neededCopy.id] && m.neededCopy.lacksArguments(): // see [window.moveResults]
 		case m.live && !answered[m.id]:
 			m.drop, m.survivor, m.neededCopy.survivor = true, m.neededCopy.id, ""
 		case len(m.removers) > 0:

@@ -13,9 +13,12 @@
 //	office:  Q1 A1 q2 a2 Q3 A3      (q2 a2 are hearsay)
 //	settled: Q1 A1 Q2 A2 Q3 A3
 //
+// If a program has resent a message with its item id or its call id, the id of the hearsay has a [session.OriginalTag]. Then the
+// two are paired also when a text is gone. A copy in another chain stays, and only follows a redaction of its original: see forks.go.
+//
 // The merge leaves a [session.Unsettled] note, and the sweep of a core node calls [Next] until nothing is left to do. Several
 // core nodes may do so at once. They never remove each other's original, because two pieces of hearsay alone decide which of them
 // stays: the result of the model's own call, or else the earlier one.
 //
-// The package is pure. It reads only the part of the log in which nodes wrote concurrently.
+// The package is pure. It reads only the part of the log in which nodes wrote concurrently, and the first turn of a fork.
 package copies

@@ -193,7 +193,7 @@ func (w *window) inOrderOfTurns() (list []*message) {
 	ready := func(op *write) bool {
 		m := op.message
 		original := w.byID[m.survivor]
-		if m.hearsay && original != nil && !listed[original] || m.behind != nil && !listed[m.behind] {
+		if m.hearsay && original != nil && original != m.movedTo && !listed[original] || m.behind != nil && !listed[m.behind] {
 			return false
 		}
 		return !slices.ContainsFunc(queues, func(q []*write) bool { return len(q) > 0 && q[0] != op && seen[op].Covers(q[0].Dot) })
@@ -219,6 +219,9 @@ func (w *window) inOrderOfTurns() (list []*message) {
 		}
 		m := queues[next][0].message
 		queues[next] = queues[next][1:]
+		if m.movedTo != nil { // that one takes its place
+			listed[m], m = true, m.movedTo
+		}
 		if m.live && !m.drop && !listed[m] {
 			list, current = append(list, m), next
 			if said.IsClosing(m.id) {

@@ -1,6 +1,7 @@
 package copies
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -22,7 +23,11 @@ func resentRows(feed []*write) (rows [][]*message) {
 	var row []*message
 	for _, op := range feed {
 		m := op.message
-		if m != nil && m.hearsay {
+		if m != nil && session.IsMoved(m.id) {
+			if m.write == op {
+				rows = append(rows, []*message{m})
+			}
+		} else if m != nil && m.hearsay {
 			if m.write == op {
 				row = append(row, m)
 			}
@@ -100,7 +105,9 @@ func compareResent(hearsay, m *message) likeness {
 		return paired
 	case hearsay.drop || m.drop && !m.live || hearsay.role != m.role, hearsay.result != "" && m.result != "" && hearsay.result != m.result:
 		return unlike
-	case hearsay.words != "" && hearsay.words == m.words, hearsay.call != "" && hearsay.call == m.call && !m.hearsay:
+	case hearsay.hasItemIDOf(m):
+		return named
+	case hearsay.words != "" && hearsay.words == m.words, hearsay.hasCallIDOf(m):
 		return equal
 	case resembles(hearsay.words, m.words):
 		return similar
@@ -108,6 +115,21 @@ func compareResent(hearsay, m *message) likeness {
 		return textless
 	}
 	return unlike
+}
+
+// hasItemIDOf reports whether a piece of hearsay came with the item id of a message, or with the same one as that message.
+func (m *message) hasItemIDOf(original *message) bool {
+	return m.tag != "" && (m.tag == original.itemTag || m.tag == original.tag && strings.HasPrefix(m.id, "msg_"))
+}
+
+// hasCallIDOf reports whether a piece of hearsay is a call or a result with the call id of a message. A program may number its own calls
+// anew in each turn, and a tool may run twice. So the id decides only for the model's calls, and if a text is gone.
+func (m *message) hasCallIDOf(original *message) bool {
+	id := cmp.Or(original.call, original.result)
+	if id == "" || id != cmp.Or(m.call, m.result) && m.tag != session.TagOfCall(id) {
+		return false
+	}
+	return original.call != "" && !original.hearsay || m.isEmptied() || original.isEmptied()
 }
 
 // resembles reports whether a program may have made a text from another, by wrapping or shortening it.
@@ -132,13 +154,13 @@ func (a *alignment) unpairUncertain() {
 		}
 		if v.role == modelapi.User {
 			answerIsGone := answerAt(a.row, i+1) && a.row[i+1].isEmptied()
-			if a.like[i] != paired && !a.has(i+1) && !answerIsGone && (a.like[i] == similar || a.answeredDifferently(i)) {
+			if a.like[i] < named && !a.has(i+1) && !answerIsGone && (a.like[i] == similar || a.answeredDifferently(i)) {
 				a.unpair(i)
 			}
 			continue
 		}
 		// A program may give the same answer of its own to many questions.
-		if i == 0 || a.has(i-1) || a.like[i] == paired {
+		if i == 0 || a.has(i-1) || a.like[i] >= named {
 			return
 		}
 		questionIsGone := a.row[i-1].role == modelapi.User && a.row[i-1].isEmptied()

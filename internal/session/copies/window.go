@@ -36,10 +36,12 @@ type message struct {
 	*write            // the put that is shown
 	puts     []*write // several, after retries at several nodes
 	id, role string
-	words    string // what the put says, without spacing; empty if the put is emptied
-	call     string // the id of the tool call that it makes
-	result   string // the id of the tool call that it answers
-	turn     *turn  // nil if no response has it
+	words    string              // what the put says, without spacing; empty if the put is emptied
+	call     string              // the id of the tool call that it makes
+	result   string              // the id of the tool call that it answers
+	tag      session.OriginalTag // of hearsay: names its original, if the program has sent an id
+	itemTag  session.OriginalTag // that hearsay has if it came with the item id of this message
+	turn     *turn               // nil if no response has it
 	hearsay  bool
 	live     bool
 	removers []*write // the ops of clients that redact or remove it
@@ -47,6 +49,7 @@ type message struct {
 	behind     *message // a piece of hearsay that stays, and stood before a copy of this message
 	neededCopy *message // a copy of this call that must stay, because the result is tied to it
 	drop       bool     // it is a copy, or belongs to a stopped turn
+	movedTo    *message // of a result: the same result, stored again for the original of its call
 	settled    *write   // the removal by which settling has dropped it
 	survivor   string   // with drop: the message that says the same, if that is certain
 }
@@ -109,7 +112,7 @@ func (m *message) edited() bool {
 // isProtectingPut reports whether an op has the form of the second put that an editor writes; see build/stopped.go.
 func (op *write) isProtectingPut() bool {
 	put, _ := op.Body.(session.Put)
-	return op.Imported && op.Key == "" && session.IsOfEndpoint(put.ID)
+	return op.Imported && op.Key == "" && session.IsOfEndpoint(put.ID) && !session.IsMoved(put.ID)
 }
 
 // removedWithoutSeeing reports whether somebody who had not seen another message has redacted or removed this one.
@@ -235,7 +238,7 @@ func (w *window) notePut(op *write) {
 	case id == "" || m == nil && op.entry.Again: // the message is older than the window
 		return
 	case m == nil:
-		m = &message{write: op, id: id, hearsay: session.IsResent(id)}
+		m = &message{write: op, id: id, hearsay: session.IsResent(id), tag: session.TagIn(id), itemTag: session.TagOfMessage(w.Session, id)}
 		w.byID[id], w.messages = m, append(w.messages, m)
 	}
 	op.message, m.puts = m, append(m.puts, op)
@@ -311,6 +314,9 @@ func (m *message) readContent() {
 		m.role = resent.Reasoning
 	}
 	if m.Fate != session.Intact {
+		for _, call := range session.CallsOf(&put) { // a redaction leaves the ids
+			m.call = call.ID
+		}
 		return
 	}
 	put.Content, put.More = large.Unplaced(put.Content), large.Unplaced(put.More)

@@ -19,6 +19,7 @@ var subjects = []string{
 	"put edit retry clear",
 	"put say reply",
 	"put import say",
+	"chain chain-fork chain-fork chain-redact sweep",
 	"put forge-put say",
 	"put say forge-old",
 	"say-after say",

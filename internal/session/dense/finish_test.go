@@ -25,6 +25,8 @@ func (w *world) finish() {
 		w.finishErasureOfAsker()
 		w.checkErasureTakesOnlyOneAsker()
 	}
+	w.checkCopiesInForks()
+	w.law = "no step fails"
 	mixed.pullAll(w.nodes[0])
 	if w.plan.has("release", "vanish") { // the sweep takes in the ops that fill a gap
 		w.sweepAll()

@@ -38,6 +38,10 @@ var events = map[string]func(w *world, n *node, arg int){
 	"ghost":       (*world).seeGhost,
 	"forge-put":   (*world).forgePut,
 	"forge-claim": (*world).forgeClaim,
+	// See forks_test.go.
+	"chain":        (*world).beginChain,
+	"chain-fork":   (*world).forkChain,
+	"chain-redact": (*world).redactInChain,
 	// The message of the step put is put again, with a stamp from before the replies that its author had seen.
 	"forge-old": func(w *world, n *node, _ int) {
 		w.forge(n, session.Put{ID: "m", Role: session.RoleUser, Content: []byte(`"forged"`)}, true)
@@ -79,6 +83,7 @@ func (w *world) syncAll() {
 // sweep runs the shipped sweep. The first node does the work of a core node too.
 func (w *world) sweep(n *node) {
 	s := sweep.Sweep{Host: sweepHost{world: w, node: n}, Node: n.name, Erases: n == w.nodes[0]}
+	s.Settles = s.Erases && w.plan.has("chain") // the specification leaves out the copies within a session
 	s.Do()
 	if w.plan.has("release", "vanish") { // the first pass may have filled a gap, and so brought more to empty
 		s.Do()

@@ -30,7 +30,8 @@ type world struct {
 	specified map[string]spec.Session // by version
 	sent      []*request
 	client    roamingClient
-	cleared   []string            // the puts that a node had shown when it carried out a try of a clearing
+	cleared   []string // the puts that a node had shown when it carried out a try of a clearing
+	chains    chains
 	seen      map[string][]string // by put: the puts of the messages that its author had read
 }
 

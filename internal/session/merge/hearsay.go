@@ -16,8 +16,20 @@ func (a *applier) noteHearsay() error {
 	if x, removes := a.Op.Body.(session.Remove); removes {
 		a.Head.HasHearsay = a.Head.HasHearsay || x.Scope == session.AllReplaced
 	}
-	if !a.Head.HasHearsay || !overlaps && a.Op.Deps.Includes(a.before) {
+	concurrent := !a.Op.Deps.Includes(a.before)
+	mayMeet := a.Head.HasHearsay && (overlaps || concurrent)
+	if !mayMeet && !a.concernsForks(concurrent) {
 		return nil
 	}
 	return session.Unsettled{Space: a.Op.Space, Session: a.Op.Session, From: a.slot, To: a.slot}.Add(a.Tx)
+}
+
+// concernsForks reports whether the op may have brought a copy in a fork together with the redaction of its original. A concurrent
+// op may have revived a fork, which could not be redacted while it was expired.
+func (a *applier) concernsForks(concurrent bool) bool {
+	if !session.IsChain(a.Op.Session) {
+		return false
+	}
+	put, _ := a.Op.Body.(session.Put)
+	return session.MayRedactOriginal(a.Op.Body) || session.MayNameOriginal(put.Metadata) || concurrent && a.Head.Expiry != nil
 }

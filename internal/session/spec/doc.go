@@ -19,12 +19,13 @@
 //	gone.go      the content that must leave the disks
 //	retries.go   what a node does with a request whose idempotency key it knows
 //	named.go     what an erasure of one asker and a compaction must leave to other people
+//	forks.go     the copies in other sessions that follow a redaction
 //
 // The package takes only vocabulary from the product: the types of ops, stamps and vectors, and the forms of names
 // and JSON. It must call nothing that decides a merge, or a mistake there would be made on both sides.
 //
 // These things are not specified here:
-//   - which ops a node writes for a new request (package author), and which copies a core node removes (package copies);
+//   - which ops a node writes for a new request (package author), and which copies within a session a core node removes (package copies);
 //   - views that are derived from a session, such as the one for a model;
 //   - the limits, such as the number of labels that are shown and the range of a counter.
 package spec

@@ -1,12 +1,15 @@
 package sweep
 
 import (
+	"errors"
+
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/copies"
 	"github.com/causeway-sync/causeway/internal/sync/storeread"
+	"github.com/causeway-sync/causeway/protocol/replica"
 )
 
-// settleCopies works on the next batch of sessions in which hearsay has met concurrent writes. It runs before the steps that
+// settleCopies works on the next batch of sessions in which copies may have met their originals. It runs before the steps that
 // erase and empty messages, because it compares their texts.
 func (s *Sweep) settleCopies() {
 	notes := lookUp(s, func(r session.Reader) ([]session.Unsettled, error) {
@@ -39,15 +42,31 @@ func (s *Sweep) settleCopies() {
 // settleOne takes the next step in one session, and reports whether there was none left.
 func (s *Sweep) settleOne(n session.Unsettled) (done bool) {
 	cmds, err := storeread.Value(s.Host.View, func(r session.Reader) ([]session.Command, error) { return copies.Next(r, n, s.Node) })
-	for i := 0; i < len(cmds) && err == nil; i++ {
-		err = s.Host.Write(cmds[i])
-	}
-	switch {
-	case Settled(err): // the session has changed meanwhile, so the next sweep looks again
-	case err != nil:
+	if err != nil {
 		s.putOff(err)
-	case len(cmds) > 0:
-		s.more = true
+		return false
 	}
-	return err == nil && len(cmds) == 0
+	for _, cmd := range cmds {
+		switch err := s.Host.Write(cmd); {
+		case err == nil:
+			s.more = true
+		case Settled(err), errors.Is(err, session.ErrMessageRedacted): // the session has changed, so the next sweep looks again
+		default:
+			s.putOff(err)
+			return false
+		}
+	}
+	return len(cmds) == 0
+}
+
+// settleBeforeEmptying compares the copies of a session whose removed texts are about to go. A removal and its copy may have
+// arrived since [Sweep.settleCopies].
+func (s *Sweep) settleBeforeEmptying(g replica.Gone) {
+	if !s.Settles {
+		return
+	}
+	n := lookUp(s, func(r session.Reader) (*session.Unsettled, error) { return session.UnsettledAt(r, g.Space, g.Session) })
+	if n != nil {
+		s.settleOne(*n)
+	}
 }
