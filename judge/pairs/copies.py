@@ -1,6 +1,7 @@
 """The copies that a site stores of messages which it lacks. None may be left after the sync."""
 
 from collections import Counter
+from collections.abc import Callable
 
 from judge.api import Json
 from judge.pairs.markers import marks
@@ -26,3 +27,17 @@ def copied_by(t: Step) -> list[str]:
 
 def copiers(s: Script, mark: str) -> list[Step]:
     return [e for e in s.ran if mark in e.copied]
+
+
+def other_half(mark: str) -> str:
+    """The marker of the model's answer to a question, and the reverse. A program's own words have none."""
+    return {"a": mark[:-2] + "bz", "b": mark[:-2] + "az"}.get(mark[-2], "")
+
+
+def is_known_copy(mark: str, copier: Step, removed: Callable[[str], bool]) -> bool:
+    """Whether the copy of a turn's message names its original by the answer's item id, or the other half shows it."""
+    request, half = copier.original, other_half(mark)
+    answer = mark if mark[-2] == "b" else half
+    if request.sent_ids and any("id" in m and answer in marks(m) for m in request.history):
+        return answer in copier.copied
+    return bool(request.history) and half in copier.copied and not removed(half)

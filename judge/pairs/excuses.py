@@ -60,19 +60,14 @@ class Excuse(Enum):
         "An expire change does not ask you to drop your copy.",
     )
     UNKNOWN_COPY = Ground(
-        "a removal left too little to tell a copy from a message of the program's own",
+        "a removal left neither an id nor a text to tell a copy from a message of the program's own",
         OPENAI,
-        "If nothing is left to compare, the removal takes only what its site had.",
+        "If neither an id nor a text is left to compare, the removal takes only what its site had.",
     )
     OWN_WORDS = Ground(
         "a program's own words in a resent history were left out",
         OPENAI,
         "Sometimes the node cannot tell which items are new. It then stores what follows the request's last answer",
-    )
-    FORK_IN_CUT = Ground(
-        "a chain was copied at one site while another deleted its response",
-        OPENAI,
-        "A copy stays if its site and the site of the deletion were cut off from each other",
     )
     NAMELESS_HISTORY = Ground(
         "a history without a name or ids came again after its chain was erased by name",
@@ -98,10 +93,7 @@ class Excuse(Enum):
 
 
 # These excuses cover faults that a user can meet with default settings. The names are rows of KNOWN_ISSUES_PAGE.
-KNOWN_ISSUES = {
-    Excuse.UNKNOWN_COPY: "removal-misses-moved-copy",
-    Excuse.FORK_IN_CUT: "deleted-response-stays-in-copy",
-}
+KNOWN_ISSUES: dict[Excuse, str] = {}
 KNOWN_ISSUES_PAGE = "reference/known-issues.md"
 
 

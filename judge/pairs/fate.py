@@ -1,6 +1,6 @@
 """What must have become of a marker, given what each step had seen."""
 
-from judge.pairs.copies import copiers
+from judge.pairs.copies import copiers, is_known_copy
 from judge.pairs.excuses import Excuse
 from judge.pairs.markers import marks
 from judge.pairs.script import Script
@@ -20,9 +20,25 @@ def fate(s: Script, mark: str) -> Fate:
     _, (_, message) = s.slots[mark]
     if any(is_unknown_copy(mark, copier, due) for copier in copiers(s, message)):
         return Excuse.UNKNOWN_COPY
+    if mark == message:
+        due = min([due, *outcomes_of_copies(s, mark)], key=OUTCOMES.index)
     if due == STAYS and is_own_beside_removal(s, mark):
         return Excuse.OWN_WORDS
     return due
+
+
+def outcomes_of_copies(s: Script, mark: str) -> list[Fate]:
+    """What the sites that had only a copy of a message have done to that copy."""
+    _, slot = s.slots[mark]
+    tries = tries_of(s, mark)
+    return [
+        outcome(mark, [copier], r, how)
+        for copier in copiers(s, mark)
+        for r in removals_at(s, mark)
+        if r.saw(copier) and not any(r.saw(w) for w in tries)
+        for how, where in r.original.removed
+        if slot[: len(where)] == where and how in ("clear", "compact", "overwrite")
+    ]
 
 
 def is_own_beside_removal(s: Script, mark: str) -> bool:
@@ -33,14 +49,21 @@ def is_own_beside_removal(s: Script, mark: str) -> bool:
 
 
 def is_unknown_copy(mark: str, copier: Step, due: Fate) -> bool:
-    """Whether a removal in the cut has left the core without one of the two texts, and without a rule to go by."""
+    """Whether a removal in the cut has left the core without one of the two texts, and without an id to go by."""
     s = copier.script
-    _, slot = s.slots[mark]
+    _, (_, message) = s.slots[mark]
     tries = tries_of(s, mark)
-    removals = [r for r in s.done if not r.idle and any(slot[: len(where)] == where for _, where in r.original.removed)]
     if copier.original.op == "replace" and due != STAYS:  # a copy in a batch is known only by equal texts
         return True
-    return any(r.saw(copier) and not any(r.saw(w) for w in tries) for r in removals)
+    if mark == message and is_known_copy(mark, copier, lambda half: bool(removals_at(s, half))):
+        return False
+    return any(r.saw(copier) and not any(r.saw(w) for w in tries) for r in removals_at(s, mark))
+
+
+def removals_at(s: Script, mark: str) -> list[Step]:
+    """The steps that have removed or overwritten what their sites had in the place of a marker."""
+    _, slot = s.slots[mark]
+    return [r for r in s.done if not r.idle and any(slot[: len(where)] == where for _, where in r.original.removed)]
 
 
 def tries_of(s: Script, mark: str) -> list[Step]:

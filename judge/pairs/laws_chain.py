@@ -1,31 +1,19 @@
 """The laws for a person's chains of responses."""
 
 from judge.pairs.clients import Client
-from judge.pairs.excuses import Excuse
 from judge.pairs.markers import marks
 from judge.pairs.ops_chain import by_previous_id, removals_of
-from judge.pairs.program import RESPONSES, session_of
+from judge.pairs.program import RESPONSES
 from judge.pairs.script import Script
 from judge.pairs.step import Step
-
-
-def forks_with(turn: Step) -> list[Step]:
-    """The steps that have opened another chain with a history that has the turn."""
-    openers = {session_of(e): e for e in reversed(turn.script.done) if e.line}
-    return [e for e in openers.values() if turn in e.line[:-1]]
 
 
 def removed_from_chains(s: Script) -> dict[str, str]:
     """The markers that no session may have, each with the way of its removal."""
     removed: dict[str, str] = {}
     for turn in (e for e in s.done if e.line):
-        removals = removals_of(turn)
-        is_copied_in_cut = any(all(fork.beside([r]) for r in removals) for fork in forks_with(turn))
-        for removal in removals:
-            if is_copied_in_cut and not removal.does("erase"):
-                s.excuse(Excuse.FORK_IN_CUT, *turn.wrote)
-            else:
-                removed |= dict.fromkeys(turn.wrote, removal.removed[0][0])
+        for removal in removals_of(turn):
+            removed |= dict.fromkeys(turn.wrote, removal.removed[0][0])
     return removed
 
 

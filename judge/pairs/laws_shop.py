@@ -1,6 +1,7 @@
 """The laws for a shop, whose script has several sessions and several tokens."""
 
 from judge.pairs.clients import SPACE, Client
+from judge.pairs.copies import is_known_copy
 from judge.pairs.excuses import Excuse
 from judge.pairs.markers import marks
 from judge.pairs.model import reported
@@ -26,7 +27,7 @@ def judge_chat(s: Script, name: str, shown: list[str]) -> None:
             continue
         if shown.count(mark) > 1:
             s.fail("a turn is stored twice", f"{mark} in {name}")
-        if mark in removed and only_copy_removed(steps, mark):
+        if mark in removed and only_copy_removed(steps, mark) and not has_known_copies(steps, mark, removed):
             s.excuse(Excuse.UNKNOWN_COPY, mark)
         elif mark in removed:
             s.fail(f"shown after {removed[mark]}: turn", f"{mark} is in {name}")
@@ -41,6 +42,12 @@ def only_copy_removed(steps: list[Step], mark: str) -> bool:
     """Whether each removal of a marker was made at a site that had only a copy."""
     writers = [e for e in steps if mark in e.wrote] or [e for e in steps if mark in e.copied][:1]
     return not any(r.saw(w) for r in steps for w in writers if any(mark in some for _, some in r.removed))
+
+
+def has_known_copies(steps: list[Step], mark: str, removed: dict[str, str]) -> bool:
+    """Whether a chat has the original of a marker, and an id or a text ties each copy to it."""
+    copiers = [e for e in steps if mark in e.copied]
+    return any(mark in e.wrote for e in steps) and all(is_known_copy(mark, e, removed.__contains__) for e in copiers)
 
 
 def judge_customer(s: Script, node: Client, customer: str) -> None:

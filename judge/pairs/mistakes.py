@@ -82,13 +82,6 @@ MISTAKES = [
     ),
     Mistake(Excuse.OWN_WORDS, "chat 0: 0A resend 4, 0A append, 0A redact 1, 0A resend 5", hide(3), "lost: message"),
     Mistake(
-        Excuse.FORK_IN_CUT,  # both forks copy the first turn, and only the one before the cut copies the second
-        "chain 2: 0A chain_continue, 0A chain_continue, 0A chain_continue, "
-        "0A chain_fork 5, 1A chain_fork 2, 1C chain_delete 2, 1C chain_delete 2",
-        show(1, "export"),
-        "shown after redact: response in export",
-    ),
-    Mistake(
         Excuse.NAMELESS_HISTORY,
         "shop 0: 0A chain_turn, 0A shop_erase, 0A named_turn, 0A shop_redact 0, 0A chain_turn 14",
         show(2, "messages"),

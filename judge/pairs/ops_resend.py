@@ -36,7 +36,8 @@ def take_turn(t: Step, stored: bool) -> None:
     if stored:
         headers["Causeway-History"] = "stored"
     path = t.rng.choice([RESPONSES, COMPLETIONS])
-    t.http("POST", path, body_for(path, instructions + history + new, ids=t.rng.random() < 0.5), headers)
+    t.sent_ids = t.rng.random() < 0.5 and path == RESPONSES
+    t.http("POST", path, body_for(path, instructions + history + new, t.sent_ids), headers)
     # A retry may go to any site, and may follow a removal. It must store the same messages there.
     t.keyed = t.keyed and len(new) == 1 and any(e.round < t.round for e in seen)
     if t.status != 200:

@@ -34,6 +34,7 @@ def chain_turn(t: Step) -> None:
     if t.speaker == BACKEND and not turns:
         new.insert(0, {"role": "assistant", "content": GREETING})
     ids, user = t.rng.choice([(True, True), (True, False), (False, True)])
+    t.sent_ids = ids
     body = body_for(RESPONSES, history + new, ids)
     if user or not turns:
         body["user"] = t.name

@@ -46,6 +46,7 @@ class Step:
         self.fork: tuple[str, str] | None = None  # the parent and the role of a reply that names its parent
         self.history: list[Json] = []  # the earlier messages that it resent
         self.copied: list[str] = []  # their markers that it stored again, because its site or its chain lacked them
+        self.sent_ids = False  # the answers in that history had their item ids, if the program knows them
         self.turn: list[Json] = []  # the messages that it added to a program's own history
         self.line: list[Step] = []  # in a chain: the turns that lead to its response, and itself
         self.speaker = ""  # in a shop: whose token it used; in a visit: who asks, or is erased
