@@ -83,8 +83,8 @@ type Details struct {
 // InCopy returns the approvals in the changes of an exported session, the oldest first. The changes must be in the order of
 // the export.
 func InCopy(changes []session.CopiedChange) []Approval {
-	results := map[string]json.RawMessage{} // by claim
-	for i := range changes {
+	results := map[string]json.RawMessage{}   // by claim
+	for i := range slices.Backward(changes) { // the earliest result counts, as it does for any claim
 		if t := changes[i].Tool; t != nil && t.Claim != "" {
 			results[t.Claim] = t.Result
 		}
