@@ -43,6 +43,40 @@ func AskerKey(tag, name string) string {
 	return AskerPrefix + tag + "." + own[:8]
 }
 
+// InferredLabels returns the patch that names the first asker of a session. Its command has an [InferredKey].
+func InferredLabels(labels map[string]string) PatchLabels {
+	return PatchLabels{Set: labels, infers: true}
+}
+
+// LabelsToSet returns what a patch sets in the session.
+//
+// Two people may ask at the same moment, and both find a session without a name. The second [InferredLabels] must not replace
+// the first name, or no erasure would find that person's turns. So its names become those of a later asker.
+func (m *Head) LabelsToSet(do PatchLabels) map[string]string {
+	name := do.Set[UserLabel]
+	if !do.infers || name == "" {
+		return do.Set
+	}
+	values := m.labelValues()
+	if !slices.ContainsFunc(values, func(v LabelValue) bool { return v.Key == UserLabel && v.Value != name }) {
+		return do.Set
+	}
+	tag := AskerTag(name)
+	if known := askersNamed(values, LabelHash(UserLabel+"="+name)); len(known) == 1 { // it may be a further name of an asker
+		tag = known[0]
+	}
+	set := map[string]string{}
+	for key, value := range do.Set {
+		if NamesPerson(key) {
+			key = AskerKey(tag, value)
+		}
+		if len(key)+len(value) <= MaxLabelBytes {
+			set[key] = value
+		}
+	}
+	return set
+}
+
 // NamesAsker reports whether a key begins with [AskerPrefix].
 func NamesAsker(key string) bool { return strings.HasPrefix(key, AskerPrefix) }
 

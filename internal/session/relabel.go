@@ -24,6 +24,7 @@ type PatchLabels struct {
 
 	carried bool // by [CarryLate]: the write was acknowledged, so the number of labels must not refuse it
 	adds    bool // see [AddingLabels]
+	infers  bool // see [InferredLabels]
 }
 
 func (PatchLabels) isAction() {}

@@ -125,6 +125,9 @@ func (t *turn) inferring(cmd session.Command) session.Command {
 	if t.labels[session.UserLabel] != "" && !isChain(cmd.Session) {
 		cmd.Key = session.InferredKey + rand.Text()
 		cmd.Request = session.LabelHash(cmd.Key)
+		if patch, patches := cmd.Do.(session.PatchLabels); patches {
+			cmd.Do = session.InferredLabels(patch.Set)
+		}
 	}
 	return cmd
 }

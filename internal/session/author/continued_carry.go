@@ -163,13 +163,17 @@ func (c *carrying) fill(ops []*session.Op) (left []*session.Op, err error) {
 		return nil, err
 	}
 	defer c.takeDeadline(c.late.own)
+	// A retry at another node may have put a message again. A batch has each id once, and the next batch finds the first copy.
+	added := map[string]bool{} // by the old id of a message
 	for i, op := range ops {
-		if i > 0 && c.full(op) {
+		id, messages := session.MessageID(op), len(c.do.Messages)
+		if i > 0 && c.full(op) || added[id] {
 			return ops[i:], nil
 		}
 		if last, err = c.take(op, last); err != nil {
 			return nil, fmt.Errorf("write %v: %w", op.Dot, err)
 		}
+		added[id] = len(c.do.Messages) > messages
 	}
 	return nil, nil
 }

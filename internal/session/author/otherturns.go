@@ -16,6 +16,9 @@ import (
 //
 // A core node empties the ops that reach it after the erasure, so each node copies its own turns. A core node also copies
 // those that it had before, because their author may never return. Two copies of a turn have the same id, and merge.
+//
+// A node that has redacted one of the turns copies as a core node does. The other nodes may lack that redaction, and get it
+// with this node's copy.
 
 // HasOtherTurns reports whether a [session.CarryLate] of a node would copy anything out of an erased session.
 func HasOtherTurns(r session.Reader, space, sessionID, node string, do session.CarryLate) (bool, error) {
@@ -45,10 +48,10 @@ func readOtherTurns(src *session.Source, node string, do session.CarryLate) (kep
 			withFiles[turn.Dot.Origin.Node()] = true
 		}
 	}
-	copied := map[vclock.Dot]bool{}
+	copied, allNodes := map[vclock.Dot]bool{}, do.AllNodes || hasRedactedTurn(&kept, node)
 	for _, turn := range kept.Turns {
 		by := turn.Dot.Origin.Node()
-		copied[turn.Dot] = by == node || do.AllNodes && !withFiles[by]
+		copied[turn.Dot] = by == node || allNodes && !withFiles[by]
 	}
 	// A claim by arguments belongs to no message, so it may be the erased person's.
 	ops := slices.DeleteFunc(slices.Clone(kept.Ops), func(op *session.Op) bool {
@@ -61,6 +64,17 @@ func readOtherTurns(src *session.Source, node string, do session.CarryLate) (kep
 	})
 	kept.Turns = slices.DeleteFunc(slices.Clone(late.own), func(op *session.Op) bool { return !copied[op.Dot] })
 	return kept, late, nil
+}
+
+// hasRedactedTurn reports whether a node has redacted a message of the kept turns.
+func hasRedactedTurn(kept *session.KeptTurns, node string) bool {
+	redacted := map[string]bool{} // by id
+	for _, op := range kept.Ops {
+		if x, redacts := op.Body.(session.Redact); redacts && op.Dot.Origin.Node() == node {
+			redacted[x.Message] = true
+		}
+	}
+	return slices.ContainsFunc(kept.Turns, func(turn *session.Op) bool { return redacted[session.MessageID(turn)] })
 }
 
 // isNameErasedSince reports whether a client has erased a later session of the name, and all earlier ones with it.

@@ -192,10 +192,16 @@ func (w *world) checkCopy() {
 		imported.Do(id, do)
 	}
 	w.checkLabelsOfCopy(n, imported)
+	// See testdata/known/export-reorders-tree.txt.
+	mayReorderTree := w.avoidsKnownFaults && n.head().Order() == session.Chat && len(n.head().Removals.Orders) > 0 && w.plan.has("import")
 	contents := func(r *enginetest.Replica) (all []string) {
 		for _, q := range []session.Query{{}, {Tree: true}, {Model: true}} {
+			first := len(all)
 			for _, m := range r.Messages(id, q) {
 				all = append(all, fmt.Sprintln(m.Role, string(m.Content), m.Depth, m.At.UnixMilli()))
+			}
+			if q.Tree && mayReorderTree {
+				slices.Sort(all[first:])
 			}
 		}
 		return append(all, string(r.View(id).Context))

@@ -32,7 +32,7 @@ func (in input) turn() []session.Command {
 		naming := session.PatchLabels{Set: map[string]string{session.AskerKey(tag, name): name}}
 		return append(appendOf(draft), do(naming)...)
 	case first == "":
-		naming := session.Command{Do: session.PatchLabels{Set: enginetest.User(name)}, Key: fmt.Sprint(session.InferredKey, in.number)}
+		naming := session.Command{Do: session.InferredLabels(enginetest.User(name)), Key: fmt.Sprint(session.InferredKey, in.number)}
 		naming.Request = session.LabelHash(naming.Key)
 		return append([]session.Command{naming}, appendOf(draft)...)
 	}
@@ -113,6 +113,9 @@ func (w *world) checkErasureTakesOnlyOneAsker() {
 	requests, err := session.InForceAt(core.Tx, space, session.LabelHash(erasedLabel))
 	core.must(err)
 	takesHers := len(requests) > 0 && !w.plan.has("retry", "reuse-key", "renew") // with a retry, she may come back
+	// Two steps say a word again. With the others, the redacting node may not know whose message it was; see testdata/known.
+	followsRedactions := !w.plan.has("rewrite", "reuse-key") &&
+		!(w.avoidsKnownFaults && w.plan.has("sweep", "pull-one", "erase", "renew", "clear", "compact", "compact-shown", "cut"))
 	for _, op := range w.ops {
 		put, _ := op.Body.(session.Put)
 		word, tag := wordPattern.Find(put.Content), session.AskerOf(put.Metadata)
@@ -124,8 +127,18 @@ func (w *world) checkErasureTakesOnlyOneAsker() {
 		case !isHers && (keepsOthers || slices.Contains(kept, op.Dot)) && !w.plan.has("edit") && !core.keeps(word):
 			w.law = "an erasure takes no turn of another asker"
 			w.Fatalf("%s lacks %s", core.name, word)
+		case !isHers && followsRedactions && w.isRedactedByClient(&op) && core.stores(word):
+			w.law = "the redaction of another asker's turn takes its copy"
+			w.Fatalf("%s has %s", core.name, word)
 		}
 	}
+}
+
+func (w *world) isRedactedByClient(put *session.Op) bool {
+	return slices.ContainsFunc(w.ops, func(op session.Op) bool {
+		x, redacts := op.Body.(session.Redact)
+		return redacts && x.Message == session.MessageID(put) && op.Deps.Covers(put.Dot)
+	})
 }
 
 func (n *node) stores(word []byte) bool {

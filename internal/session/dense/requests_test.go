@@ -239,6 +239,9 @@ func (in input) rewrite() []session.Command {
 	drafts := []session.Draft{in.draft()}
 	if target := in.target(); target.Content != "" && target.Role != session.RoleTool {
 		again := session.Draft{Role: target.Role, Content: []byte(target.Content), ToolCalls: []byte(target.ToolCalls)}
+		if session.AskerOf([]byte(target.Metadata)) != "" { // without its tag, the message would no longer be that person's
+			again.Metadata = []byte(target.Metadata)
+		}
 		drafts = append(drafts, again)
 	}
 	return append(do(session.ClearSession{}), appendOf(drafts...)...)

@@ -121,6 +121,30 @@ func TestCoreAndAuthorKeepOneTurn(t *testing.T) {
 	wantNext(shop, "bob [bob] {}")
 }
 
+// The shop copies Bob's turns before it hears that the office has redacted one of them.
+func TestRedactionAtAThirdSiteTakesAKeptTurn(t *testing.T) {
+	t.Parallel()
+	shop, office, core := annAtCutOffShop(t)
+	for range 3 {
+		askLater(shop, "bob")
+	}
+	office.PullAll(shop)
+	office.Do("s", session.RedactMessage{ID: office.Messages("s", session.Query{})[2].ID})
+	eraseUser(core, "ann")
+	for _, site := range []*enginetest.Replica{shop, office} {
+		site.PullAll(core)
+		keepTurns(site, false)
+	}
+	enginetest.SyncAll(shop, office, core)
+	var redacted []bool
+	for _, m := range shop.Messages(session.NextSession("s"), session.Query{}) {
+		redacted = append(redacted, m.Redacted)
+	}
+	if want := []bool{false, true, false}; !slices.Equal(redacted, want) {
+		t.Errorf("the kept turns are redacted: %v, want %v", redacted, want)
+	}
+}
+
 func TestErasureOnItsWayTakesAKeptTurn(t *testing.T) {
 	t.Parallel()
 	shop, office, core := annAtCutOffShop(t)

@@ -21,7 +21,7 @@ func askFirst(r *enginetest.Replica, name string, aliases ...string) {
 	for i, alias := range aliases {
 		labels[session.AliasKey(session.UserLabel, i+1)] = alias
 	}
-	if _, err := r.Keyed("s", session.InferredKey+name, session.PatchLabels{Set: labels}); err != nil {
+	if _, err := r.Keyed("s", session.InferredKey+name, session.InferredLabels(labels)); err != nil {
 		r.TB.Fatal(err)
 	}
 	r.Do("s", question(name))
@@ -302,5 +302,18 @@ func TestQueuedLabelIsJudged(t *testing.T) {
 		if _, err := r.Try(queued); !errors.Is(err, c.want) {
 			t.Errorf("a label that has waited for %v gets %v, want %v", c.age, err, c.want)
 		}
+	}
+}
+
+// Both requests have found a session without a name, and write their names one after the other.
+func TestSecondFirstAskerReplacesNoName(t *testing.T) {
+	t.Parallel()
+	for erased, want := range map[string]string{"ann": "map[bob:1]", "bob-hash": "map[ann:1]"} {
+		_, _, core := enginetest.Indexed(t)
+		core.Do("s", session.OpenSession{})
+		askFirst(core, "ann")
+		askFirst(core, "bob", "bob-hash")
+		eraseUser(core, erased)
+		wantSaid(core, want)
 	}
 }

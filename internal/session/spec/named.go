@@ -42,11 +42,18 @@ func (h history) isOfOtherAsker(o *op) bool {
 }
 
 // mayOutlastErasure reports whether the content of an op may have a copy in the next session of the name: it is another
-// asker's message, or belongs to one. A node makes that copy from the ops that it has, and may lack a concurrent removal.
+// asker's message, or an edit, a claim or an approval of one. A node makes that copy from the ops that it has, and may lack a
+// concurrent removal.
 func (h history) mayOutlastErasure(o *op) bool {
 	id := session.MessageID(&o.Op)
 	if x, edits := o.Body.(session.Edit); edits {
 		id = x.Message
+	}
+	done, _ := o.Body.(session.Complete)
+	for claim, x := range each[session.Claim](h) {
+		if claim == o || claim.Dot == done.Claim {
+			id = callerIn(x.Key)
+		}
 	}
 	return len(where(h, func(put *op, _ session.Put) bool { return session.MessageID(&put.Op) == id && h.isOfOtherAsker(put) })) > 0
 }
