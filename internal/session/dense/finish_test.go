@@ -151,8 +151,13 @@ var wordPattern = regexp.MustCompile(`word\d+z`)
 // checkSweepHasEmptied checks a node that has swept in the middle of a history, perhaps with a gap. Two things may keep
 // their words for now: an op that waits for its causes, and a put that a redaction hides without having seen it. A
 // removal may still bring that one back, until the core has redacted it too.
+//
+// A node that has got an emptied op awaits the session's erasure, and leaves all to the purge. The end of the history checks that.
 func (w *world) checkSweepHasEmptied(n *node) {
 	head := n.head()
+	if head.Emptied {
+		return
+	}
 	applied := w.opsIn(head.Vector)
 	if len(applied) == len(w.opsIn(n.held())) && !(head.PutAgain && w.plan.has("redact")) {
 		w.checkGoneFromDisks(applied, n)
