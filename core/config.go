@@ -97,7 +97,7 @@ type Config struct {
 	Insecure bool `yaml:"insecure" help:"admit every account, and allow listening beyond loopback without encryption or authentication"`
 	// Accounts of the machine are admitted without a token or a certificate, as are root, the node's own account
 	// and the members of its group.
-	Accounts []string `yaml:"accounts" arg:"ACCOUNT,..." help:"names or user IDs that need no token on loopback, besides root, the node's account and its group"`
+	Accounts []string `yaml:"accounts" arg:"ACCOUNT,..." help:"names or user IDs that need no token on loopback, besides root, the node's account and the group causeway"`
 	// CoreTimeout is how long a write that asks for level core waits for the
 	// quorum before it is answered as local and degraded.
 	CoreTimeout config.Duration `yaml:"core_timeout" help:"how long a write with durability core waits for a quorum of core nodes"`

@@ -94,7 +94,7 @@ type Config struct {
 	Insecure bool `yaml:"insecure" help:"admit every account, and allow listening beyond loopback without encryption or authentication"`
 	// Accounts of the machine are admitted without a token or a certificate, as are root, the node's own account
 	// and the members of its group.
-	Accounts []string `yaml:"accounts" arg:"ACCOUNT,..." help:"names or user IDs that need no token on loopback, besides root, the node's account and its group"`
+	Accounts []string `yaml:"accounts" arg:"ACCOUNT,..." help:"names or user IDs that need no token on loopback, besides root, the node's account and the group causeway"`
 	// Compress says when frames are compressed: "auto" above 5 ms of round
 	// trip, "on", "off".
 	Compress string `yaml:"compress" arg:"auto|on|off" help:"compress traffic to the core; auto does so if a round trip takes over 5 ms"`

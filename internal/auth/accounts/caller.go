@@ -73,6 +73,11 @@ func (e *RefusedError) Error() string { return e.text }
 // Unwrap returns [token.ErrNeeded].
 func (e *RefusedError) Unwrap() error { return token.ErrNeeded }
 
+func refuseDynamicUser(id string) error {
+	return &RefusedError{fmt.Sprintf("the account %s is not admitted without a token. Give its service a token: "+
+		"systemd lends that number to a service with DynamicUser, and later to others", id)}
+}
+
 func refuseAccount(name string, mayJoinGroup bool) error {
 	remedy := fmt.Sprintf("restart the node with 'accounts: [%s]' in its configuration, or with --accounts %[1]s", name)
 	if mayJoinGroup {

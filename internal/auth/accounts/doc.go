@@ -1,6 +1,6 @@
 // Package accounts decides which accounts of the machine may use a node without a token or a certificate.
 //
-// A [Rule] admits root, the node's own account, the members of the node's group, and the accounts that the configuration
+// A [Rule] admits root, the node's own account, the members of the group causeway if the node runs in it, and the accounts that the configuration
 // lists. A server asks the rule once for each connection who the [Caller] is. The kernel answers with the owner of the
 // socket at the other end. A connection whose owner the kernel does not name is refused.
 //

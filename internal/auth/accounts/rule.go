@@ -19,7 +19,8 @@ const (
 
 // Rule says which accounts are admitted. A nil Rule admits everybody.
 type Rule struct {
-	user, group string   // the IDs of the node's process
+	user        string   // the ID of the node's process
+	group       string   // the ID of the node's group if that is [packageGroup], and else empty
 	listed      []string // names and user IDs
 	unsupported error    // why the system cannot name callers; then everybody is admitted
 }
@@ -29,7 +30,17 @@ func NewRule(listed []string, insecure bool) *Rule {
 	if insecure {
 		return nil
 	}
-	return &Rule{user: strconv.Itoa(os.Geteuid()), group: strconv.Itoa(os.Getegid()), listed: listed, unsupported: checkSupport()}
+	return &Rule{user: strconv.Itoa(os.Geteuid()), group: admittedGroup(strconv.Itoa(os.Getegid())), listed: listed, unsupported: checkSupport()}
+}
+
+// admittedGroup returns the ID of the node's group, or "" if its members are not admitted. An account can share its primary group
+// with strangers, as with nogroup or users, so only the package's group counts.
+func admittedGroup(id string) string {
+	group, err := user.LookupGroupId(id)
+	if err != nil || group.Name != packageGroup {
+		return ""
+	}
+	return id
 }
 
 // Validate reports the entries of the setting accounts that can be neither a name nor a user ID.
@@ -69,6 +80,9 @@ func (r *Rule) check(id string) error {
 	if id == rootID || id == r.user || r.lists(id) {
 		return nil
 	}
+	if isDynamicUser(id) {
+		return refuseDynamicUser(id)
+	}
 	account, err := user.LookupId(id)
 	if err != nil { // as in a container, or for an account of a directory service
 		return refuseAccount(id, false)
@@ -77,8 +91,14 @@ func (r *Rule) check(id string) error {
 	if err == nil && slices.Contains(groups, r.group) {
 		return nil
 	}
-	// Any group but the package's may open more than the node, so the refusal does not advise joining it.
-	return refuseAccount(account.Username, err == nil && r.groupName() == packageGroup)
+	return refuseAccount(account.Username, err == nil && r.group != "")
+}
+
+// isDynamicUser reports whether a user ID is in the range that systemd lends to services with DynamicUser.
+func isDynamicUser(id string) bool {
+	const first, last = 61184, 65519
+	n, err := strconv.Atoi(id)
+	return err == nil && first <= n && n <= last
 }
 
 func (r *Rule) lists(id string) bool {
@@ -98,15 +118,6 @@ func idOf(entry string) (string, error) {
 		return "", err
 	}
 	return account.Uid, nil
-}
-
-// groupName returns the name of the node's group, or its ID if it has none.
-func (r *Rule) groupName() string {
-	group, err := user.LookupGroupId(r.group)
-	if err != nil {
-		return r.group
-	}
-	return group.Name
 }
 
 // Describe names the accounts that are admitted now, for people.
@@ -133,7 +144,10 @@ func (r *Rule) Describe() (string, error) {
 			names = append(names, nameOf(id))
 		}
 	}
-	return fmt.Sprintf("%s, and whoever joins the group %s", strings.Join(names, ", "), r.groupName()), nil
+	if r.group != "" {
+		names = append(names, "and whoever joins the group "+packageGroup)
+	}
+	return strings.Join(names, ", "), nil
 }
 
 // nameOf returns the name of an account, or its user ID if it has none.

@@ -26,6 +26,8 @@ func TestRule(t *testing.T) {
 		"listed by number": {Rule{user: "4001", group: "4001", listed: []string{"4002"}}, "4002", ""},
 		"other":            {Rule{user: "4001", group: "4001", listed: []string{"absent", "4002"}}, daemon.Uid, "'accounts: [daemon]'"},
 		"without a name":   {Rule{user: "4001", group: "4002"}, "4002", "--accounts 4002"},
+		"shared group":     {Rule{user: "4001", group: admittedGroup(daemon.Gid)}, daemon.Uid, "'accounts: [daemon]'"},
+		"dynamic user":     {Rule{user: "4001"}, "61234", "Give its service a token"},
 	} {
 		err := c.rule.check(c.id)
 		if c.says == "" && err != nil || c.says != "" && (!errors.Is(err, token.ErrNeeded) || !strings.Contains(err.Error(), c.says)) {
