@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"reflect"
+	"slices"
 
 	"github.com/google/jsonschema-go/jsonschema"
 	"github.com/modelcontextprotocol/go-sdk/mcp"
@@ -21,7 +22,7 @@ func decodeExact(b []byte, into any) error {
 // addTool does what [mcp.AddTool] does, but keeps numbers exactly. The SDK passes arguments and
 // results through float64, which changes an id of 19 digits.
 func addTool[In, Out any](s *mcp.Server, t *mcp.Tool, handle mcp.ToolHandlerFor[In, Out]) {
-	input := schemaOf[In]()
+	input := withNullableOptions(schemaOf[In]())
 	t.InputSchema = input
 	structured := reflect.TypeFor[Out]() != reflect.TypeFor[any]()
 	if structured {
@@ -59,6 +60,17 @@ func schemaOf[T any]() *jsonschema.Schema {
 	return schema
 }
 
+// withNullableOptions lets each optional argument be null. OpenAI's strict mode makes every argument required, so a model has no
+// other way to leave one out.
+func withNullableOptions(schema *jsonschema.Schema) *jsonschema.Schema {
+	for name, property := range schema.Properties {
+		if property.Type != "" && !slices.Contains(schema.Required, name) {
+			property.Type, property.Types = "", []string{property.Type, "null"}
+		}
+	}
+	return schema
+}
+
 // readArguments checks the arguments of a call against the tool's schema, and decodes them.
 func readArguments(arguments json.RawMessage, schema *jsonschema.Schema, into any) error {
 	if len(arguments) == 0 || string(arguments) == "null" {
@@ -80,11 +92,11 @@ func readArguments(arguments json.RawMessage, schema *jsonschema.Schema, into an
 	}
 	for _, name := range filterArguments {
 		if list, isList := exact[name].([]any); exact[name] == "" || isList && len(list) == 0 {
-			return fmt.Errorf("%s is empty; give it a value, or leave it out", name)
+			return fmt.Errorf("%s is empty; give it a value, or else null", name)
 		}
 	}
 	for name, property := range schema.Properties {
-		if v, given := rounded[name]; given && property.Type == "integer" {
+		if v, given := rounded[name]; given && (property.Type == "integer" || slices.Contains(property.Types, "integer")) {
 			exact[name] = v // a schema takes 5.0 for an integer, and a Go int does not
 		}
 	}
