@@ -88,6 +88,25 @@ def client(port: int) -> OpenAI:
     return OpenAI(base_url=f"http://{HOST}:{port}/v1/spaces/default/openai", api_key="none")
 
 
+def check_tool_choice(shop: OpenAI) -> None:
+    """A named tool is called, also for structured output, and none forbids each call."""
+    shape = {"type": "object", "properties": {"urgent": {"type": "boolean"}}, "required": ["urgent"]}
+    tools: Any = [{"type": "function", "function": {"name": name, "parameters": shape}} for name in ("triage", "refund")]
+
+    def calls(choice: Any) -> list[tuple[str, Any]]:
+        question: Any = [{"role": "user", "content": "Call refund. I want my money."}]
+        reply = shop.chat.completions.create(
+            model="assistant", messages=question, tools=tools, tool_choice=choice, temperature=0, max_tokens=200
+        )
+        print(f"tool_choice {choice}\n  {reply.choices[0].finish_reason}: {reply.choices[0].message.tool_calls}")
+        made = reply.choices[0].message.tool_calls or []
+        return [(call.function.name, json.loads(call.function.arguments)) for call in made if call.type == "function"]
+
+    assert calls("none") == []
+    named = calls({"type": "function", "function": {"name": "triage"}})
+    assert named and all(name == "triage" and isinstance(arguments["urgent"], bool) for name, arguments in named)
+
+
 def check(cut: threading.Event) -> None:
     shop, office = client(SHOP), client(OFFICE)
     # The history has no scripted answer, which a model this small would imitate.
@@ -117,6 +136,7 @@ def check(cut: threading.Event) -> None:
     cloud, local = get(SHOP, "/v1/status")["models"]
     assert (cloud["failures"], local["fallbacks"]) == (1, 2), "only one turn may wait for the cloud"
     assert (len(items(shop)), len(items(office))) == (6, 2)
+    check_tool_choice(shop)
     cut.clear()
     wait("the offline turns at the other site", lambda: items(office) == items(shop))
     print("The link is back, and the other site has both turns.")

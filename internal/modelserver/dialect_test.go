@@ -9,6 +9,7 @@ import (
 	"path"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/run/config"
@@ -34,6 +35,19 @@ func recording(t *testing.T, rule func(chat bool, body string) http.HandlerFunc)
 			routes, body = routes+" "+call[0], call[1]
 		}
 		return strings.TrimSpace(routes), body
+	}
+}
+
+// exceptProbes answers all requests with a handler, but answers the node's probes well.
+func exceptProbes(h http.HandlerFunc) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		body, err := io.ReadAll(r.Body)
+		r.Body = io.NopCloser(bytes.NewReader(body))
+		if err == nil && bytes.Contains(body, []byte("Say OK")) {
+			works(w, r)
+			return
+		}
+		h(w, r)
 	}
 }
 
@@ -96,7 +110,8 @@ func TestSomeErrorsOfChatAreNotTriedInResponses(t *testing.T) {
 	for _, answer := range []http.HandlerFunc{says(429, ""), says(400, `{"error":"flagged"}`), says(413, ""), says(200, firstWord)} {
 		s, calls := recording(t, func(bool, string) http.HandlerFunc { return answer })
 		p, r := open(t, noProbes, s), request(t, `{}`)
-		p.checked(p.all()[0], errHangs) // a server that is down gets no probe, which would be in Responses
+		p.checked(p.all()[0], errHangs) // these two keep away the probes, which would be in Responses
+		p.all()[0].disproved.Store(new(time.Now()))
 		r.Chat = true
 		_, err := p.Respond(t.Context(), r, discard)
 		if routes, _ := calls(); err == nil || routes != "completions" {

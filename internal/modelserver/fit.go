@@ -90,7 +90,7 @@ func (f *fit) history(c *candidate) ([]json.RawMessage, error) {
 	if err != nil {
 		return nil, err
 	}
-	if f.limit > 0 && f.request.Needed != nil && f.request.Needed() > f.limit {
+	if f.limit > 0 && !c.judges && f.request.Needed != nil && f.request.Needed() > f.limit {
 		return nil, errTooLong
 	}
 	if added := f.request.Added; added != nil && added.Question != nil && c.Media.Check(added.Question) == nil {

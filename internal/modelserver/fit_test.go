@@ -120,7 +120,11 @@ func TestLessonsAreBounded(t *testing.T) {
 func TestRequestTooLargeInAStreamIsNoOutage(t *testing.T) {
 	t.Parallel()
 	for message, down := range map[string]bool{"Request too large for m": false, "Rate limit reached for m": true} {
-		s := serve(t, "large", says(http.StatusOK, `data: {"type":"error","error":{"code":"rate_limit_exceeded","message":"`+message+`"}}`+"\n\n"))
+		refuses := says(http.StatusOK, `data: {"type":"error","error":{"code":"rate_limit_exceeded","message":"`+message+`"}}`+"\n\n")
+		if !down {
+			refuses = exceptProbes(refuses)
+		}
+		s := serve(t, "large", refuses)
 		s.API = Responses
 		p := open(t, noProbes, s, serve(t, "small", works))
 		wantAnswer(t, p, request(t, `{}`), "small", true)

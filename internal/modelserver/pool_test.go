@@ -263,6 +263,9 @@ func TestKeyIsNeverShown(t *testing.T) {
 	for status, body := range map[int]string{400: echo, 401: echo, 500: echo, 200: "data: " + echo} {
 		var log bytes.Buffer
 		s := serve(t, "m", says(status, body))
+		if status == 400 {
+			s = serve(t, "m", exceptProbes(says(status, body)))
+		}
 		s.Key = writeKey(t, t.TempDir(), "sk-secret")
 		p := open(t, Options{FirstProbe: time.Hour, Log: slog.New(slog.NewTextHandler(&log, nil))}, s)
 		_, err := p.Respond(t.Context(), request(t, `{}`), discard)

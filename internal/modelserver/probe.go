@@ -97,7 +97,7 @@ func (p *Pool) check(ctx context.Context, s *server, down bool) error {
 }
 
 func refusesAll(e *RefusedError) failure {
-	return failure{reason: fmt.Sprintf("it refuses every request with status %d, as at a spending limit", e.Status), status: e.Status}
+	return failure{reason: fmt.Sprintf("it refuses every request with status %d, as with an expired key or at a spending limit", e.Status), status: e.Status}
 }
 
 // ping returns an error if the server gives no answer at all. doubt describes an answer that suggests a fault. That is

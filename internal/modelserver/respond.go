@@ -25,6 +25,7 @@ type candidate struct {
 	request  *responses.Request
 	unfit    error // a [*FieldError] if the server cannot honour the request
 	fallback bool
+	judges   bool // it gets a question that exceeds its tokens; see [judgesLongQuestions]
 
 	notInResponses error // a [*FieldError] if a server of Responses can honour the request only as chat
 
@@ -53,7 +54,19 @@ func (p *Pool) candidates(r *Request) ([]*candidate, error) {
 			up = append(up, c)
 		}
 	}
-	return append(up, down...), whyNone
+	all := append(up, down...)
+	for _, c := range all {
+		c.judges = judgesLongQuestions(c, all)
+	}
+	return all, whyNone
+}
+
+// judgesLongQuestions reports whether a server gets a question that exceeds its tokens. The tokens of a first server often only
+// bound the cost of a history, and the server refuses what it cannot take. It is not asked if another server has more room, nor if it
+// is a site's only server, which may be one that drops messages in silence.
+func judgesLongQuestions(c *candidate, all []*candidate) bool {
+	hasMoreRoom := func(other *candidate) bool { return other.Tokens == 0 || other.Tokens > c.Tokens }
+	return !c.fallback && (c.Key != "" || len(all) > 1) && !slices.ContainsFunc(all, hasMoreRoom)
 }
 
 // Check returns [ErrUnknownModel], or a [*FieldError] if no server can honour the request. It calls nothing.
@@ -107,12 +120,16 @@ func (p *Pool) askInOrder(ctx context.Context, r *Request, emit func(Event) erro
 			continue
 		}
 		refused, is := errors.AsType[*RefusedError](err)
+		if is && !c.began && p.refusesProbeToo(ctx, c.server, refused) {
+			p.failed(c.server, refusesAll(refused))
+			whyNone = refused
+			if !refused.Filtered() { // no other server gets what a filter has refused
+				continue
+			}
+		}
 		if is && !c.began && refused.ExceedsRate() { // the server stays up for other requests, and the next one has other limits
 			whyNone = cmp.Or(whyNone, error(refused))
 			continue
-		}
-		if is && !c.began && p.refusesProbeToo(ctx, c.server, refused) {
-			whyNone, err = refused, refusesAll(refused)
 		}
 		if err == nil {
 			p.answered(c)
@@ -265,14 +282,15 @@ func (c *candidate) fittingHistory(r *Request, tokens int) ([]json.RawMessage, e
 	}
 }
 
-// refusesProbeToo reports whether a refusal has nothing to do with the request. Some servers say so that their credit is used up.
+// refusesProbeToo reports whether a refusal has nothing to do with the request. Servers report a used-up credit or an
+// expired key with all kinds of codes, so only a probe can tell.
 func (p *Pool) refusesProbeToo(ctx context.Context, s *server, e *RefusedError) bool {
 	last := s.disproved.Load()
-	if e.Filtered() || e.Overflow() || e.Param != "" || last != nil && time.Since(*last) < maxRetryPause {
+	if last != nil && time.Since(*last) < maxRetryPause {
 		return false
 	}
 	same, refused := errors.AsType[*RefusedError](p.probe(ctx, s))
-	all := refused && *same == *e
+	all := refused && same.Repeats(e)
 	s.refusesAll.Store(all)
 	if !all {
 		s.disproved.Store(new(time.Now())) // a client with bad requests must not cause a probe for each

@@ -59,12 +59,8 @@ func TestRefusedHintIsDroppedAndRemembered(t *testing.T) {
 
 func TestFilterIsFinalAndSpendingLimitIsNot(t *testing.T) {
 	t.Parallel()
-	var calls atomic.Int32
-	unnamed := refusing(&calls, func(body string) string {
-		return map[bool]string{false: `{"error":"flag"}`}[strings.Contains(body, "Say OK")]
-	})
-	for _, filter := range []http.HandlerFunc{says(400, `{"error":{"code":"content_filter","message":"flag"}}`), says(403, `{"error":"flagged"}`), unnamed} {
-		p := open(t, noProbes, serve(t, "large", filter), forbidden(t))
+	for _, filter := range []http.HandlerFunc{says(400, `{"error":{"code":"content_filter","message":"flag"}}`), says(403, `{"error":"flagged"}`), says(400, `{"error":"flag"}`)} {
+		p := open(t, noProbes, serve(t, "large", exceptProbes(filter)), forbidden(t))
 		_, err := p.Respond(t.Context(), request(t, `{}`), discard)
 		if e, ok := errors.AsType[*RefusedError](err); !ok || !strings.HasPrefix(e.Message, "flag") || p.Status()[0].DownSince != nil {
 			t.Errorf("got %v, %+v", err, p.Status())
@@ -77,12 +73,52 @@ func TestFilterIsFinalAndSpendingLimitIsNot(t *testing.T) {
 	}
 }
 
+func TestServerThatRefusesEverythingIsDown(t *testing.T) {
+	t.Parallel()
+	for refusal, status := range map[string]int{
+		`[{"error":{"code":400,"message":"API key expired."}}]`:             400,
+		`{"error":{"message":"Key expired (request req_%d)"}}`:              422,
+		`{"error":{"param":"model","message":"not in your plan"}}`:          400,
+		`{"error":{"message":"account flagged"}}`:                           403,
+		`{"error":{"message":"Request too large: your limit is 0 tokens"}}`: 429,
+	} {
+		var calls atomic.Int32
+		refuses := func(w http.ResponseWriter, r *http.Request) {
+			says(status, strings.ReplaceAll(refusal, "%d", fmt.Sprint(calls.Add(1))))(w, r)
+		}
+		p := open(t, noProbes, serve(t, "large", refuses), serve(t, "small", works))
+		_, err := p.Respond(t.Context(), request(t, `{}`), discard)
+		if p.Status()[0].DownSince == nil {
+			t.Errorf("after %s and %v the status is %+v", refusal, err, p.Status())
+		}
+		wantAnswer(t, p, request(t, `{}`), "small", true)
+	}
+}
+
+func TestFirstServerJudgesALongQuestion(t *testing.T) {
+	t.Parallel()
+	for want, tokens := range map[string][]int{"first": {2000, 600}, "second": {2000, 9000}, "": {2000}} {
+		var servers []Server
+		for i, most := range tokens {
+			s := serve(t, []string{"first", "second"}[i], works)
+			s.Tokens = most
+			servers = append(servers, s)
+		}
+		r := request(t, `{}`)
+		r.Shorten, r.Needed = true, func() int { return 5000 }
+		result, err := open(t, noProbes, servers...).Respond(t.Context(), r, discard)
+		if result.Model != want || (want == "") != errors.Is(err, errTooLong) {
+			t.Errorf("with the tokens %v: %q answers, %v; want %q", tokens, result.Model, err, want)
+		}
+	}
+}
+
 func TestOverflowShortensOnlyWhenAllowed(t *testing.T) {
 	t.Parallel()
 	var calls atomic.Int32
-	small := serve(t, "small", refusing(&calls, func(body string) string {
+	small := serve(t, "small", exceptProbes(refusing(&calls, func(body string) string {
 		return map[bool]string{true: `{"error":{"code":400,"message":"exceeds the available context size"}}`}[len(body) > 2000]
-	}))
+	})))
 	r := request(t, `{}`)
 	r.History = func(_ modelapi.API, tokens int) ([]json.RawMessage, error) {
 		return []json.RawMessage{fmt.Appendf(nil, `{"role":"user","content":"%s"}`, strings.Repeat("123", cmp.Or(tokens, 9000)))}, nil

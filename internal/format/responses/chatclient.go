@@ -115,12 +115,12 @@ func chatItems(messages []json.RawMessage, from, to int) (json.RawMessage, error
 			if !known {
 				return nil, &FieldError{path + "tool_call_id", "names no earlier tool call"}
 			}
-			items = append(items, Fields{"type": encode(kind + "_output"), "call_id": m["tool_call_id"], "output": content})
+			items = append(items, copyCacheMarks(Fields{"type": encode(kind + "_output"), "call_id": m["tool_call_id"], "output": content}, m))
 			continue
 		case !slices.Contains([]string{"system", "developer", "user", "assistant"}, role):
 			return nil, &FieldError{path + "role", "must be system, developer, user, assistant or tool"}
 		case role != "assistant" || string(content) != `""`:
-			items = append(items, Fields{"role": m["role"], "content": content, "name": m["name"]})
+			items = append(items, copyCacheMarks(Fields{"role": m["role"], "content": content, "name": m["name"]}, m))
 		}
 		for j, raw := range elements(m["tool_calls"]) {
 			call, item := members(raw), only(members(unnested(raw)), []string{"name", "arguments", "input"})
@@ -158,7 +158,8 @@ func chatContent(m Fields, path string) (json.RawMessage, error) {
 		return nil, &FieldError{path, "must be a string or a list"}
 	}
 	for i := range parts {
-		switch f := members(parts[i]); text(f["type"]) {
+		f := members(parts[i])
+		switch text(f["type"]) {
 		case "text":
 			part := object{"type": "input_text", "text": f["text"]}
 			if text(m["role"]) == "assistant" {
@@ -178,6 +179,9 @@ func chatContent(m Fields, path string) (json.RawMessage, error) {
 			parts[i] = encode(file)
 		default:
 			return nil, unsupported(fmt.Sprintf("%s[%d].type", path, i))
+		}
+		if marks := copyCacheMarks(Fields{}, f); len(marks) > 0 {
+			parts[i] = encode(copyCacheMarks(members(parts[i]), marks))
 		}
 	}
 	return encode(parts), nil

@@ -22,6 +22,7 @@ type chunk struct {
 	Usage *struct {
 		Input        int `json:"prompt_tokens"`
 		Output       int `json:"completion_tokens"`
+		Total        int `json:"total_tokens"`
 		InputDetails struct {
 			Cached  int `json:"cached_tokens"`
 			Written int `json:"cache_write_tokens"`
@@ -159,6 +160,9 @@ func (s *chatStream) decode(data []byte) ([]Event, bool, error) {
 		return nil, false, streamError(data)
 	}
 	if u := c.Usage; u != nil {
+		if thinking := u.Total - u.Input - u.Output; thinking > 0 && u.Input > 0 { // Gemini counts its thinking only in the total
+			u.Output, u.OutputDetails.Reasoning = u.Output+thinking, max(u.OutputDetails.Reasoning, thinking)
+		}
 		s.usage = encode(object{"input_tokens": u.Input, "output_tokens": u.Output, "total_tokens": u.Input + u.Output,
 			"input_tokens_details": u.InputDetails, "output_tokens_details": u.OutputDetails})
 	}

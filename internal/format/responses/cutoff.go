@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// This file applies stop and parallel_tool_calls: false to a server's stream. A server may refuse those fields, have no
+// This file applies stop, tool_choice and parallel_tool_calls: false to a server's stream. A server may refuse those fields, have no
 // place for them, or accept and ignore them, so the node applies them to every answer.
 
 const (
@@ -24,6 +24,7 @@ type cutoff struct {
 	stops    []string // none is empty
 	keepStop bool     // the text ends with the stop sequence, not before it
 	oneCall  bool     // the answer ends before its second tool call
+	choice   toolChoice
 }
 
 // CheckStop reports whether the node can apply a value of stop. If not, want says what it would take.
@@ -46,6 +47,7 @@ func stopList(stop json.RawMessage) []json.RawMessage {
 
 func cutoffOf(fields Fields) cutoff {
 	c := cutoff{keepStop: string(fields["include_stop_str_in_output"]) == "true", oneCall: string(fields["parallel_tool_calls"]) == "false"}
+	c.choice = toolChoiceOf(fields["tool_choice"])
 	for _, stop := range stopList(fields["stop"]) {
 		if text(stop) != "" {
 			c.stops = append(c.stops, text(stop))
@@ -102,7 +104,7 @@ func (c cutoff) cutMember(f Fields) bool {
 
 // apply returns a stream that ends at the cutoff.
 func (c cutoff) apply(s Stream) Stream {
-	if len(c.stops) == 0 && !c.oneCall {
+	if len(c.stops) == 0 && !c.oneCall && !c.choice.binds() {
 		return s
 	}
 	return &cutStream{Stream: s, cutoff: c, messages: map[int]*openMessage{}}
@@ -115,6 +117,7 @@ type cutStream struct {
 	output   []json.RawMessage    // the items before the cutoff; nil for an open one
 	messages map[int]*openMessage // by output_index
 	hasCall  bool
+	lostCall bool // tool_choice has forbidden a call
 	reached  bool // no further item is passed on
 	stopped  bool // a stop sequence has ended the text
 	surplus  int  // events of the server since the answer is whole
@@ -147,7 +150,8 @@ func (s *cutStream) Take(data []byte) ([]Event, bool, error) {
 func (s *cutStream) End() ([]Event, Answer, error) {
 	events, a, err := s.Stream.End()
 	if s.answerIsFinal() { // how the server has ended concerns only text that is left out
-		return nil, Answer{Status: "completed", Output: s.output, Usage: a.Usage}, nil
+		a = Answer{Status: "completed", Output: s.output, Usage: a.Usage}
+		return nil, a, s.choice.check(&a, s.lostCall)
 	}
 	if err != nil {
 		return nil, a, err
@@ -159,7 +163,7 @@ func (s *cutStream) End() ([]Event, Answer, error) {
 	if s.answerIsFinal() {
 		a.Status, a.IncompleteDetails = "completed", nil
 	}
-	return events, a, nil
+	return events, a, s.choice.check(&a, s.lostCall)
 }
 
 func (s *cutStream) filter(events []Event) (passed []Event) {
@@ -193,8 +197,9 @@ func (s *cutStream) filter(events []Event) (passed []Event) {
 // addOutputItem adds an item to the output, unless the item lies behind the cutoff.
 func (s *cutStream) addOutputItem(item Fields) {
 	kind := text(item["type"])
-	isCall := strings.HasSuffix(kind, "_call")
-	s.reached = s.reached || s.oneCall && s.hasCall && isCall
+	isCall := isCallKind(kind)
+	s.lostCall = s.lostCall || isCall && !s.choice.allows(item)
+	s.reached = s.reached || s.lostCall || s.oneCall && s.hasCall && isCall
 	if s.reached {
 		return
 	}

@@ -38,8 +38,15 @@ var (
 	deadLinkWords = regexp.MustCompile(`(?i)(failed|unable) to (download|fetch) (the )?(image|file)`)
 	filterWords   = regexp.MustCompile(`(?i)content[ _]?(filter|policy|management)|policy[ _]?violation|invalid_prompt|moderation|flagged|content exists risk`)
 	templateWords = regexp.MustCompile(`(?i)jinja|chat template`)
+	numberedWords = regexp.MustCompile(`\S*\d\S*`)
 	apiWords      = regexp.MustCompile(`(?i)/responses|responses (api|endpoint)|chat[ /]?completions?\b|not a chat model`)
 )
+
+// Repeats reports whether two refusals say the same, apart from words with digits, such as the id of a request.
+func (e *RefusedError) Repeats(other *RefusedError) bool {
+	return e.Status == other.Status && e.Code == other.Code && e.Param == other.Param &&
+		numberedWords.ReplaceAllString(e.Message, "") == numberedWords.ReplaceAllString(other.Message, "")
+}
 
 // Overflow reports whether the request was too long for the model.
 func (e *RefusedError) Overflow() bool {

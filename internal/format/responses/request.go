@@ -23,6 +23,7 @@ var hintFields = []struct{ name, responses, chat string }{
 	{"parallel_tool_calls", "parallel_tool_calls", "parallel_tool_calls"},
 	{"presence_penalty", "presence_penalty", "presence_penalty"},
 	{"prompt_cache_key", "prompt_cache_key", "prompt_cache_key"},
+	{"prompt_cache_options", "prompt_cache_options", "prompt_cache_options"},
 	{"prompt_cache_retention", "prompt_cache_retention", "prompt_cache_retention"},
 	{"seed", "", "seed"},
 	{"service_tier", "service_tier", "service_tier"},
@@ -41,6 +42,7 @@ type Request struct {
 	hasResponses bool // the request is in Chat Completions, and the server has Responses too
 	binding      object
 	hints        []hint
+	marks        []cacheMark
 	wishes       []string // the binding fields that are wishes for privacy
 	cutoff       cutoff
 	instructions string              // for Chat Completions
@@ -50,15 +52,19 @@ type Request struct {
 
 // Body returns the body of a streaming call.
 func (r *Request) Body(model string, history []json.RawMessage) ([]byte, error) {
-	body := maps.Clone(r.binding)
+	body, messages := maps.Clone(r.binding), r.history(history)
 	for _, h := range r.hints {
-		body[h.field] = h.value
+		if slices.Contains(cacheMarkNames, h.field) {
+			messages = r.withCacheMarks(messages, h.field)
+		} else {
+			body[h.field] = h.value
+		}
 	}
 	body["model"], body["stream"] = model, true
 	if r.chat {
-		body["messages"] = r.history(history)
+		body["messages"] = messages
 	} else {
-		body["input"] = r.history(history)
+		body["input"] = messages
 	}
 	return appendValue(nil, body)
 }
@@ -108,6 +114,7 @@ func PassOn(fields Fields) (*Request, error) {
 		r.hint(h.name, h.responses, fields[h.name])
 	}
 	r.addServerFields(fields)
+	r.addCacheMarks(fields)
 	r.hint("reasoning", "reasoning", fields["reasoning"])
 	include, name := otherIncludes(fields), ""
 	if len(elements(fields["include"])) > 0 {
@@ -122,8 +129,10 @@ func otherIncludes(fields Fields) []json.RawMessage {
 }
 
 // ToChat translates a request for a server of Chat Completions. The error is a [*FieldError].
-func ToChat(fields Fields) (*Request, error) {
-	r := &Request{chat: true, binding: object{}, instructions: text(fields["instructions"]), cutoff: cutoffOf(fields)}
+func ToChat(fields Fields) (*Request, error) { return toChat(fields, false) }
+
+func toChat(fields Fields, hasResponses bool) (*Request, error) {
+	r := &Request{chat: true, hasResponses: hasResponses, binding: object{}, instructions: text(fields["instructions"]), cutoff: cutoffOf(fields)}
 	if v := fields["max_output_tokens"]; !absent(v) {
 		r.binding["max_tokens"] = v // more servers know it than max_completion_tokens
 	}
@@ -140,6 +149,7 @@ func ToChat(fields Fields) (*Request, error) {
 		}
 	}
 	r.addServerFields(fields)
+	r.addCacheMarks(fields)
 	inner := map[string]string{"text.verbosity": "verbosity", "reasoning.effort": "reasoning_effort"}
 	for _, section := range []string{"reasoning", "text"} {
 		f := members(fields[section])
@@ -164,12 +174,7 @@ func TryChat(fields Fields) (*Request, error) {
 	if slices.ContainsFunc(elements(fields["tools"]), func(tool json.RawMessage) bool { return text(members(tool)["type"]) != "function" }) {
 		return nil, notInChat("tools")
 	}
-	r, err := ToChat(fields)
-	if err != nil {
-		return nil, err
-	}
-	r.hasResponses = true
-	return r, nil
+	return toChat(fields, true)
 }
 
 func notInChat(field string) error {

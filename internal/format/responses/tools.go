@@ -39,6 +39,9 @@ func (r *Request) translateTools(tools, choice json.RawMessage) error {
 			return &FieldError{"tool_choice", "names none of the tools"}
 		}
 		choice = encode(object{"type": "function", "function": object{"name": functions[i]["name"]}})
+		if !r.hasResponses { // llama.cpp takes only a string, and reads a named tool as auto
+			functions, choice = functions[i:i+1], encode("required")
+		}
 	case !absent(choice) && !slices.Contains([]string{"auto", "none", "required"}, text(choice)):
 		return notInChat("tool_choice")
 	}
