@@ -6,6 +6,7 @@ import (
 	"encoding/hex"
 	"fmt"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/refusal"
@@ -103,6 +104,7 @@ func listErasures(r session.Reader, q service.ErasureQuery) (page service.Erasur
 		list, page.Next = list[:limit], list[limit-1].Dot.String()
 	}
 	page.Erasures, ask.Space = make([]service.ErasureReport, len(list)), q.Space
+	namelessChains := sync.OnceValues(func() ([]string, error) { return describeNamelessChains(r, q.Space) })
 	for i, e := range list {
 		count := log.Sessions(e)
 		report := service.ErasureReport{ID: e.Dot.String(), Space: q.Space, Sessions: count.Sessions, Shared: count.Shared,
@@ -114,7 +116,11 @@ func listErasures(r session.Reader, q service.ErasureQuery) (page service.Erasur
 			if err != nil {
 				return page, ask, err
 			}
-			report.NotCovered = service.SparedByDates(q.Space, spared)
+			chains, err := namelessChains()
+			if err != nil {
+				return page, ask, err
+			}
+			report.NotCovered = append(service.SparedByDates(q.Space, spared), chains...)
 		} else if e.Cause != (vclock.Dot{}) {
 			report.Cause = e.Cause.String()
 		}
@@ -191,4 +197,10 @@ func heardAt(millis int64) time.Time {
 		return time.Time{}
 	}
 	return time.UnixMilli(millis).UTC()
+}
+
+// describeNamelessChains returns what a report on a label says about the chains of a space that name nobody.
+func describeNamelessChains(r session.Reader, space string) ([]string, error) {
+	count, more, err := erase.NamelessChains(r, space)
+	return service.NamelessChains(space, count, more), err
 }

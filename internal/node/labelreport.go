@@ -207,9 +207,12 @@ func tallySpace(r session.Reader, space string, ask service.TallyAsk, everywhere
 	if due || one.Spaces == 0 && one.Left > 0 && !everywhere {
 		one.Open, one.Finished = 1, false
 	}
+	if one.NotCovered, err = describeNamelessChains(r, space); err != nil {
+		return one, latest, err
+	}
 	if !due {
 		spared, err := erase.SparedByDates(r, space, ask.Label)
-		one.NotCovered = service.SparedByDates(space, spared)
+		one.NotCovered = append(one.NotCovered, service.SparedByDates(space, spared)...)
 		return one, latest, err
 	}
 	awaited, err := session.AwaitedNodes(r, space, ask.Label)

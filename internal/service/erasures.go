@@ -45,7 +45,7 @@ type ErasureReport struct {
 	Regions  []ErasureRegion `json:"regions,omitempty"`
 	Nodes    []ErasureNode   `json:"nodes,omitempty" doc:"absent in a list"`
 
-	NotCovered []string `json:"not_covered,omitempty" doc:"the sessions that have the label, and that only their dates spare"`
+	NotCovered []string `json:"not_covered,omitempty" doc:"the sessions that have the label, and that only their dates spare; the chains that name nobody"`
 }
 
 // ErasureRegion says how far a region is with an erasure.

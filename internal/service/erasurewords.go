@@ -87,6 +87,19 @@ func SparedByDates(space string, names []string) (lines []string) {
 	return lines
 }
 
+// NamelessChains returns the line of a report about the chains of a space that name nobody, if there may be any.
+func NamelessChains(space string, count int, more bool) []string {
+	if count == 0 && !more {
+		return nil
+	}
+	counted := plural(count, "chain")
+	if more {
+		counted += " or more"
+	}
+	return []string{fmt.Sprintf("%s of the OpenAI endpoint in %s without a person's name. Have programs send Causeway-Task with side requests "+
+		"and with an adapter, or else Causeway-User. A search finds such a chain, and it expires after 30 idle days", counted, space)}
+}
+
 // OnlyTurns returns the text that follows a count of erased sessions. It says in how many shared sessions only the
 // person's turns are erased.
 func OnlyTurns(shared int) string {
