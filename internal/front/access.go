@@ -37,7 +37,7 @@ type AccessConfig struct {
 	Data         string           // directory of the node
 	Own          *credentials.Set // nil: the cluster was not founded
 	Insecure     bool             // everybody is let in, also beyond loopback, without TLS
-	Accounts     []string         // that are admitted besides root, the node's account and its group
+	Accounts     []string         // that are admitted besides root, the node's account and the group causeway
 	TLS          TLSConfig
 	Secrets      *secret.Reader // nil: reads files only
 	Tokens       authn.Config
@@ -230,7 +230,7 @@ func (a *Access) Serve(ctx context.Context, around func(http.Handler) http.Handl
 	}
 	return lifecycle.Run(ctx,
 		lifecycle.Part{Name: "clients", Run: func(ctx context.Context) error { return ServeAPI(ctx, srv, l) }},
-		lifecycle.Part{Name: "access", Run: a.run})
+		lifecycle.Part{Name: "access", Run: a.run}, lifecycle.Part{Name: "interrupted questions", Run: a.recoverQuestions})
 }
 
 // URL is where clients of this machine reach the API.
@@ -258,7 +258,7 @@ func (a *Access) newServer() *httpapi.Server {
 		Verify: a.node.Inventory().Verify, Serving: a.node.Serving, Erasures: a.node.Erasures, Eraser: a.node, Compact: a.node.Compact,
 		Identity: admin.Identity{Cluster: a.node.Cluster(), Node: a.node.Name()}}
 	o.Audit, o.Models, o.ModelQuota = a.audit, a.models, a.node.Admission()
-	o.MaxModelCalls = a.node.Admission().ModelCalls()
+	o.MaxModelCalls, o.Records = a.node.Admission().ModelCalls(), a.node
 	o.Examine, o.Adopt = a.cfg.Examine, a.cfg.Adopt
 	if own := a.own; own != nil {
 		o.Tokens, o.Administer = a.tokens, a.cfg.Administer
@@ -278,6 +278,13 @@ func (a *Access) newServer() *httpapi.Server {
 		o.Accounts = a.accounts
 	}
 	return httpapi.NewServer(a.node, o)
+}
+
+// recoverQuestions stores the questions that models were answering when the node last ended, and then waits until ctx ends.
+func (a *Access) recoverQuestions(ctx context.Context) error {
+	a.server().RecoverQuestions(ctx)
+	<-ctx.Done()
+	return ctx.Err()
 }
 
 // run keeps what access needs up to date until ctx ends.

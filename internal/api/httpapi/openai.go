@@ -28,7 +28,7 @@ const openaiPath = route.SpacePath + "/openai"
 // openaiHeaders are what OpenAI's SDK for JavaScript sends from a browser.
 const openaiHeaders = "OpenAI-Organization, OpenAI-Project, User-Agent, X-Stainless-Arch, X-Stainless-Helper-Method, X-Stainless-Lang, " +
 	"X-Stainless-OS, X-Stainless-Package-Version, X-Stainless-Retry-Count, X-Stainless-Runtime, X-Stainless-Runtime-Version, X-Stainless-Timeout, " +
-	openaiapi.HeaderSession + ", " + openaiapi.HeaderUser + ", " + openaiapi.HeaderHistory + ", " + openaiapi.HeaderTask
+	openaiapi.HeaderSession + ", " + openaiapi.HeaderUser + ", " + openaiapi.HeaderHistory + ", " + openaiapi.HeaderTask + ", " + openaiapi.HeaderFor
 
 // mountOpenAI puts the routes of package openaiapi on the mux. Of svc they learn only the node's name and whether it is cut off.
 func (a *api) mountOpenAI(svc service.Service, o *Options) {
@@ -40,6 +40,7 @@ func (a *api) mountOpenAI(svc service.Service, o *Options) {
 	a.openai = openaiapi.New(openaiapi.Options{
 		Node: a.svc, Name: name, Models: o.Models, Quota: o.ModelQuota, Budget: a.budget, Log: a.log, Pinned: pinned, Final: a.hub.Final, Explain: a.explain,
 		MaxCalls: o.MaxModelCalls,
+		Records:  o.Records,
 		Say:      func(ctx context.Context, s live.Signal) error { return a.hub.Say(ctx, s, nil) },
 		CutOff: func(ctx context.Context) bool {
 			st, err := svc.Status(service.WithBrief(ctx))
@@ -71,6 +72,9 @@ const DrainTime = openaiapi.DrainTime
 func (s *Server) Drain(ctx context.Context, waits func()) error {
 	return s.api.openai.Drain(ctx, waits)
 }
+
+// RecoverQuestions is [openaiapi.Endpoint.RecoverQuestions].
+func (s *Server) RecoverQuestions(ctx context.Context) { s.api.openai.RecoverQuestions(ctx) }
 
 // openaiAliases has a second path for some routes: that of Azure's clients, or one for names with a slash.
 var openaiAliases = map[string]string{

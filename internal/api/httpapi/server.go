@@ -103,6 +103,8 @@ type Options struct {
 	ModelQuota service.ModelQuota
 	// MaxModelCalls may be in progress at once; 0: only Budget bounds them.
 	MaxModelCalls int
+	// Records keeps the questions that slow models are answering; it may be nil.
+	Records openaiapi.Records
 }
 
 // Server serves the API. Both of its parts run together: HTTP serves, and

@@ -12,6 +12,7 @@ package openaiapi
 
 import (
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -43,6 +44,8 @@ type Options struct {
 	Log    *slog.Logger
 	// MaxCalls bounds the calls of models that are in progress; 0: only Budget does.
 	MaxCalls int
+	// Records keeps the questions that slow models are answering. With nil, a power cut loses them.
+	Records Records
 	// Pinned reports whether a space is pinned to its regions.
 	Pinned func(space string) bool
 	// CutOff reports whether the node cannot learn what other nodes write.
@@ -56,6 +59,8 @@ type Options struct {
 
 // Endpoint serves the routes. It is safe for concurrent use.
 type Endpoint struct {
+	process string // tells the records of this process from those of earlier ones
+
 	o       Options
 	node    *service.Guard
 	runs    *runs
@@ -66,7 +71,7 @@ type Endpoint struct {
 // New returns an endpoint.
 func New(o Options) *Endpoint {
 	answers, _ := lru.New[string, origin](knownAnswers) // it fails only for a size below 1
-	return &Endpoint{o: o, node: o.Node, answers: answers, runs: newRuns(o.Budget.Size() / keptShare)}
+	return &Endpoint{o: o, node: o.Node, process: rand.Text(), answers: answers, runs: newRuns(o.Budget.Size() / keptShare)}
 }
 
 // Close ends all runs, and refuses new ones.

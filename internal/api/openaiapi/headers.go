@@ -12,10 +12,11 @@ import (
 
 // The headers by which a program that knows only OpenAI's API gets a memory. Names are escaped as in a URL path.
 const (
-	HeaderSession = "Causeway-Session" // names the session that gets the turn
-	HeaderUser    = "Causeway-User"    // names the person who asks
-	HeaderHistory = "Causeway-History" // "stored" gives the model the session in place of the request's history
-	HeaderTask    = "Causeway-Task"    // any value marks a side request, which stays out of the session
+	HeaderSession = "Causeway-Session"     // names the session that gets the turn
+	HeaderUser    = "Causeway-User"        // names the person who asks
+	HeaderHistory = "Causeway-History"     // "stored" gives the model the session in place of the request's history
+	HeaderTask    = "Causeway-Task"        // any value marks a side request, which stays out of the session
+	HeaderFor     = "Causeway-For-Session" // makes a side request for a session that the program stores itself
 )
 
 // headers are those headers of a request. An empty header counts as absent, because templates leave them empty.
@@ -23,11 +24,17 @@ type headers struct {
 	session, user string
 	storedHistory bool
 	task          bool
+	forSession    string // gives the request its pins, and gets the labels of a fallback
 }
 
 func readHeaders(from http.Header) (h headers, err error) {
-	if from.Get(HeaderTask) != "" {
-		return headers{task: true}, nil
+	h.forSession, err = url.PathUnescape(from.Get(HeaderFor))
+	if err != nil || h.forSession != "" && session.CheckSessionName(h.forSession) != nil {
+		return h, badHeader(HeaderFor, "the name of a session, escaped as in a URL")
+	}
+	h.task = from.Get(HeaderTask) != "" || h.forSession != ""
+	if h.task {
+		return h, nil
 	}
 	h.session, err = url.PathUnescape(from.Get(HeaderSession))
 	if err != nil || h.session != "" && session.CheckSessionName(h.session) != nil {

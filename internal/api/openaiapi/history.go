@@ -107,7 +107,7 @@ func (e *Endpoint) history(ctx context.Context, t *turn, room *session.Allowance
 		page, err = read()
 	}
 	if err == nil && page.Next != "" && t.exists && !t.view.stored && !t.view.hasPins && (tokens > 0 || t.view.fitted) {
-		if err = e.addPins(ctx, t); err == nil && t.view.hasPins {
+		if err = e.addPins(ctx, t, t.cmd.Session); err == nil && t.view.hasPins {
 			q.Unsaved.Messages = t.view.unsaved
 			page, err = read()
 		}

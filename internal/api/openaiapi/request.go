@@ -40,6 +40,7 @@ var requestFields = map[string]requestField{
 	"presence_penalty":       {hint, aNumber, "0"},
 	"previous_response_id":   {binding, aString, "null"},
 	"prompt_cache_key":       {hint, aString, "null"},
+	"prompt_cache_options":   {hint, anObject, ""},
 	"prompt_cache_retention": {hint, aString, ""},
 	"reasoning":              {hint, anObject, "null"},
 	"safety_identifier":      {binding, aString, "null"},
@@ -63,6 +64,9 @@ var requestFields = map[string]requestField{
 // and completes short forms.
 func (c *Call) checkRequest(f fields) error {
 	c.takeModelFromPath(f)
+	if err := applyConfigurationUpdates(f); err != nil {
+		return err
+	}
 	for _, name := range slices.Sorted(maps.Keys(f)) {
 		switch field := requestFields[name]; {
 		case name == "prompt" || name == "moderation" || name == "context_management", responses.IsRefused(name, f[name]):
@@ -84,6 +88,8 @@ func (c *Call) checkRequest(f fields) error {
 		return invalid("store", "true for a background response")
 	case f["truncation"] != nil && truncation != "auto" && truncation != "disabled":
 		return invalid("truncation", "auto or disabled")
+	case fieldsOf(f["prompt_cache_options"]).isTrue("prewarm"): // it asks for no answer, and the node would store one
+		return unsupported("prompt_cache_options.prewarm")
 	}
 	want, ok := responses.CheckStop(f["stop"])
 	if !ok {
@@ -100,8 +106,13 @@ func (c *Call) checkRequest(f fields) error {
 	if kindOf(f["conversation"]) == anObject {
 		f["conversation"] = encode(fieldsOf(f["conversation"]).text("id"))
 	}
-	if service.Check(c.ctx(), service.Ask{Model: f.text("model"), Instructs: true}) != nil {
+	isBackend := service.Check(c.ctx(), service.Ask{Model: f.text("model"), Instructs: true}) == nil
+	marks := responses.TakeCacheMarks(f, isBackend)
+	if !isBackend {
 		c.dropBackendHints(f)
+		for _, name := range marks {
+			c.ignore(name)
+		}
 	}
 	gatherTools(f)
 	return checkTools(f["tools"], "tools")
@@ -110,7 +121,7 @@ func (c *Call) checkRequest(f fields) error {
 // dropBackendHints removes the hints that are not for a customer to give: they raise the price, or can dictate the answer.
 func (c *Call) dropBackendHints(f fields) {
 	for name := range f {
-		if name == "service_tier" || name == "prompt_cache_retention" || responses.IsServerField(name) {
+		if name == "service_tier" || name == "prompt_cache_retention" || name == "prompt_cache_options" || responses.IsServerField(name) {
 			c.ignore(name)
 			delete(f, name)
 		}

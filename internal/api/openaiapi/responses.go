@@ -243,7 +243,7 @@ func (e *Endpoint) deleteStored(c *Call, at ref) error {
 		return runsElsewhere(rec)
 	}
 	from := 0
-	if isCompletionID(c.R.PathValue("response")) {
+	if !isChain(at.session) {
 		if from, err = e.lastQuestion(c, at, rec); err != nil {
 			return err
 		}
@@ -255,8 +255,8 @@ func (e *Endpoint) deleteStored(c *Call, at ref) error {
 	return e.redact(c, ids)
 }
 
-// lastQuestion returns the index at which the question begins among the stored input of a chat completion. Earlier turns that
-// came with the same request are not that completion's, and could not be sent again after a removal.
+// lastQuestion returns the index at which the question begins among the stored input of a response in a session. Earlier turns that
+// came with the same request are not that response's, and could not be sent again after a removal.
 func (e *Endpoint) lastQuestion(c *Call, at ref, rec *record) (int, error) {
 	asked := false
 	for i, id := range slices.Backward(rec.Input) {

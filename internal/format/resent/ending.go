@@ -19,6 +19,7 @@ type Ending struct {
 	Away    bool // some messages could not be read, because only the core has them
 
 	Removed      bool // a message of this chat, or of its person, may have been removed
+	Cleared      bool // some of those messages may have left no placeholder
 	ClearedSince bool // the session was cleared or compacted, and its last finished turn had not seen that
 
 	Chain    bool // a reply to a response gets its history from this session, which must therefore store summaries too
@@ -168,5 +169,20 @@ func (s *Ending) sharesAnswerBefore(input []Item, shared, at int) bool {
 	}
 	sent := lastIndex(input[:sentQuestion], Item.Answers)
 	stored := lastIndex(s.Items[:storedQuestion], func(item Stored) bool { return item.Answers() && !item.Removed })
-	return sent >= 0 && stored >= 0 && s.Items[stored].is(input[sent])
+	if stored < 0 {
+		return s.lostOnlyFirstTurn()
+	}
+	return sent >= 0 && s.Items[stored].is(input[sent])
+}
+
+// lostOnlyFirstTurn reports whether at most one question was removed, as when the first answer is regenerated. No removed turn can
+// then follow another one.
+func (s *Ending) lostOnlyFirstTurn() bool {
+	lost := 0
+	for _, item := range s.Items {
+		if item.Removed && item.Asks() {
+			lost++
+		}
+	}
+	return !s.Cleared && !s.Earlier && lost <= 1
 }

@@ -73,6 +73,9 @@ func (w *author) storedMessage(id string) (session.Message, error) {
 	return session.EditedMessage(w.Tx, w.Cmd.Space, w.Cmd.Session, id, &op)
 }
 
+// renamePinned is for an application that has used the name for something else.
+const renamePinned = "metadata.pinned: true pins a message for models, so rename that member if it is your application's own"
+
 // checkPins refuses the ops of a client's append or edit if they pin what cannot be pinned, or too much. Commands that
 // only repeat an accepted write, such as an import, are not checked.
 func (w *author) checkPins(ops []session.Op) error {
@@ -97,7 +100,7 @@ func (w *author) checkPins(ops []session.Op) error {
 	for _, msg := range written {
 		read := modelapi.Read(session.StoredMessage(&msg))
 		if len(msg.Content) == 0 || len(read.Calls)+len(read.Results) > 0 {
-			return fmt.Errorf("a pinned message needs content, and has no tool call or result: %w", session.ErrInvalid)
+			return fmt.Errorf("a pinned message needs content, and has no tool call or result; %s: %w", renamePinned, session.ErrInvalid)
 		}
 		sizes[msg.ID] = len(modelapi.Unescaped(msg.Content))
 		for ref := range large.Refs(msg.Content) {
@@ -109,7 +112,7 @@ func (w *author) checkPins(ops []session.Op) error {
 		total += size
 	}
 	if total > session.MaxPinnedBytes {
-		return &session.LimitError{Err: session.ErrTooBig, What: "pinned content", Got: total, Max: session.MaxPinnedBytes}
+		return fmt.Errorf("%w; %s", &session.LimitError{Err: session.ErrTooBig, What: "pinned content", Got: total, Max: session.MaxPinnedBytes}, renamePinned)
 	}
 	return nil
 }
