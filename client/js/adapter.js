@@ -10,6 +10,12 @@ export const GONE = ["session_not_found", "session_erased", "session_expired"];
 /** The code of a refusal, also of a node that lacks what another one may have that is away. */
 export const codeOf = (error) => error.problem?.code ?? error.code;
 
+/**
+ * Tells the node's OpenAI endpoint for which session a model is asked. The endpoint then stores nothing, gives the model the session's
+ * pins, and notes an answer of a fallback in the session.
+ */
+export const modelHeadersOf = (session) => ({ "Causeway-For-Session": encodeURIComponent(session.id) });
+
 /** 128 bits that stand for some text. */
 export const digest = (text) => createHash("sha256").update(text).digest("hex").slice(0, 32);
 

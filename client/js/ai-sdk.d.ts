@@ -52,6 +52,11 @@ export interface ChatStreams {
   resumeChat(chatId: string, options?: { after?: string | null; wait?: number }): Promise<ReadableStream<UIMessageChunk> | null>;
 }
 
+export interface ChatModel {
+  /** The `headers` of `streamText` for a model at a node. The model then gets the chat's pins, and the chat notes a fallback's answer. */
+  modelHeaders(chatId: string): Promise<Record<string, string>>;
+}
+
 /** Keeps chats in the client's space, each as a session. */
 export declare function chatStore<Message extends UIMessage = UIMessage>(client: Client, options?: StoreOptions):
-  ChatStore<Message> & ChatStreams & ChatApprovals<Message>;
+  ChatStore<Message> & ChatStreams & ChatApprovals<Message> & ChatModel;

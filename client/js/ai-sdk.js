@@ -4,7 +4,7 @@
 // pages that are open at once do not take each other's messages away. ai-sdk-branches.js decides what is shown after an
 // answer was asked for again, and ai-sdk-stale.js what is an older copy.
 
-import { GONE, batches, codeOf, digest, textsIn } from "./adapter.js";
+import { GONE, batches, codeOf, digest, modelHeadersOf, textsIn } from "./adapter.js";
 import { hasApprovals, recordApprovals } from "./ai-sdk-approvals.js";
 import { Branches } from "./ai-sdk-branches.js";
 import { runDecided } from "./ai-sdk-decisions.js";
@@ -118,7 +118,9 @@ export function chatStore(client, { open = {}, within = undefined, pageApproves 
     }
   }
 
-  return { createChat, loadChat, saveChat, continueChat, streamChat, resumeChat };
+  const modelHeaders = async (chatId) => modelHeadersOf(await sessionOf(chatId));
+
+  return { createChat, loadChat, saveChat, continueChat, streamChat, resumeChat, modelHeaders };
 }
 
 /** The stored messages that a page gets. */

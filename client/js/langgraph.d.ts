@@ -52,6 +52,11 @@ export interface SaverOptions {
 /** Keeps the threads of a graph in the client's space, each as a session lg:THREAD. */
 export declare class CausewaySaver extends BaseCheckpointSaver {
   constructor(client: Client, options?: SaverOptions);
+  /**
+   * For a `ChatOpenAI` that asks a node: `configuration: { baseURL, fetch: saver.modelFetch }`. The node then stores no request, and
+   * the model gets the thread's pins also after the graph has trimmed them.
+   */
+  readonly modelFetch: typeof fetch;
   getTuple(config: RunnableConfig): Promise<CheckpointTuple | undefined>;
   list(config: RunnableConfig, options?: CheckpointListOptions): AsyncGenerator<CheckpointTuple>;
   put(config: RunnableConfig, checkpoint: Checkpoint, metadata: CheckpointMetadata, newVersions: ChannelVersions):

@@ -1,9 +1,11 @@
 // A checkpointer of LangGraph.js that keeps each thread as a conversation in causeway: see docs/integrate/langgraph.md.
 
+import { ensureConfig } from "@langchain/core/runnables";
 import { BaseCheckpointSaver, INTERRUPT, RESUME, copyCheckpoint, getCheckpointId } from "@langchain/langgraph-checkpoint";
+import { modelHeadersOf } from "./adapter.js";
 import { AFTER_APPROVALS } from "./agenda.js";
 import { INSIDE } from "./graph-handler.js";
-import { textOfId } from "./names.js";
+import { locate, textOfId } from "./names.js";
 import { takenOverError } from "./takeover.js";
 import { NO_TASK, awaited, decisionIn, fitting, wasRead } from "./threads/approvals.js";
 import { Foreign, place } from "./threads/archive.js";
@@ -12,6 +14,7 @@ import { insertFiles, withoutFiles } from "./threads/attachments.js";
 import { deltaHistory } from "./threads/deltas.js";
 import { Link } from "./threads/link.js";
 import { giveIds, nameOf } from "./threads/messages.js";
+import { markPins, withoutPinMarks } from "./threads/pins.js";
 import { START, atRest, published } from "./threads/publishing.js";
 import { BEGINNING, Reader } from "./threads/reader.js";
 import { Recorder } from "./threads/recorder.js";
@@ -81,6 +84,13 @@ export class CausewaySaver extends BaseCheckpointSaver {
   /** @type {Map<string, Link>} the one used last at the end */
   #links = new Map();
 
+  /** @type {typeof fetch} */
+  modelFetch = async (url, init) => {
+    const thread = ensureConfig().configurable?.thread_id, { client, prefix } = this.#setup;
+    const own = thread === undefined ? { "Causeway-Task": "adapter" } : modelHeadersOf(await locate(client, prefix + textOfId(thread)));
+    return fetch(url, { ...init, headers: { ...Object.fromEntries(new Headers(init?.headers)), ...own } });
+  };
+
   /** @param {import("./causeway.js").Client} client @param {import("./langgraph.js").SaverOptions} options */
   constructor(client, { open, labels, timeout = 60_000, serde, prefix = "lg:", messages = serde ? null : "messages", channels = {}, onConflict, secret = "",
     publish = published, keepApprovals = false } = {}) {
@@ -135,6 +145,7 @@ export class CausewaySaver extends BaseCheckpointSaver {
       const values = found.checkpoint.channel_values;
       const states = isRun(config) ? [[values, found.pendingWrites], ...listsForInput(values[this.#rules.messages])] : [];
       for (const state of states) await insertFiles(link, state);
+      for (const state of states) markPins(link.thread.conversation, state);
       return found;
     });
   }
@@ -192,7 +203,7 @@ export class CausewaySaver extends BaseCheckpointSaver {
       return this.#with(thread_id, (link) => refuseRun(link, this.#rules, values[START]?.[channel]));
     }
     await this.#with(thread_id, async (link) => {
-      checkpoint.channel_values = withoutFiles(values);
+      checkpoint.channel_values = withoutPinMarks(withoutFiles(values));
       const copies = !ns && metadata.source === "fork" && link.thread.archive.continued.has(place(ns, parent));
       const fork = link.thread.visited.get(parent) ?? (copies ? this.#reader(link).visit() : undefined);
       const tasks = link.early.get(place(ns, id)) ?? [], continues = parent ?? metadata.parents?.[""];
@@ -247,7 +258,7 @@ export class CausewaySaver extends BaseCheckpointSaver {
     if (run.note.waiting && writes.some(([channel]) => channel === RESUME)) throw new AmbiguousResume(textOfId(thread_id), run.note.waiting);
     checkMerge(textOfId(thread_id), run.note, [run.resolved, ...writes.map(([channel]) => channel)]); // an update stores its writes first
     for (const [channel, update] of writes) if (channel === this.#rules.messages && !ns) giveIds(update);
-    task.writes = withoutFiles(task.writes);
+    task.writes = withoutPinMarks(withoutFiles(task.writes));
     await this.#with(thread_id, (link) => this.#persist(link, config, id, [task], async (manner) => {
       const entry = await lookFor(link, ns, id);
       if (!entry && !link.erased.has(id)) {
@@ -325,6 +336,7 @@ export class CausewaySaver extends BaseCheckpointSaver {
       const of = async (channel) => [channel, entry ? await deltaHistory(link.values, entry, channel, this.#rules.messages) : { writes: [] }];
       const histories = Object.fromEntries(await Promise.all(channels.map(of)));
       await insertFiles(link, histories);
+      markPins(link.thread.conversation, histories);
       return histories;
     });
   }

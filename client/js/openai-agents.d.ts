@@ -22,6 +22,8 @@ export declare class CausewaySession
   readonly acceptsRunContext: true;
   /** A `sessionInputCallback`. During a takeover it stores the run's input, and throws `taken_over` before the model runs. */
   readonly checkTakeover: (history: AgentInputItem[], newItems: AgentInputItem[]) => Promise<AgentInputItem[]>;
+  /** Headers for a model at a node. The node then stores no request, and the model gets this session's pins. It opens a new session. */
+  modelHeaders(): Promise<Record<string, string>>;
   getItems(limit?: number, runContext?: object): Promise<AgentInputItem[]>;
   /** Adds items: all or none, unless they are more than a node takes in one call. */
   addItems(items: AgentInputItem[], runContext?: object): Promise<void>;

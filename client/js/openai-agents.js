@@ -4,7 +4,7 @@
 // read them. What only the SDK reads is in the metadata.
 
 import { MemorySession, UserError } from "@openai/agents-core";
-import { GONE, codeOf, digest, textsIn } from "./adapter.js";
+import { GONE, codeOf, digest, modelHeadersOf, textsIn } from "./adapter.js";
 import { Problem } from "./causeway.js";
 import { Known, keptOf, replacedOf } from "./compaction.js";
 import { inlineFile, insertFiles } from "./file-parts.js";
@@ -42,6 +42,20 @@ export class CausewaySession {
   #session() { return locate(this.#client, this.#id, this.#open); }
 
   async getSessionId() { return this.#id; }
+
+  /** The SDK stores a turn after the model has run. The session is opened now, so that the node can note a fallback's answer there. */
+  async modelHeaders() {
+    const session = await this.#session();
+    try {
+      await session.document({ missing: "mark" });
+    } catch (error) {
+      if (!GONE.includes(codeOf(error))) throw error;
+      if (codeOf(error) !== "session_erased") await session.open(this.#open).catch((refusal) => {
+        if (refusal.code !== "session_exists") throw refusal;
+      });
+    }
+    return modelHeadersOf(session);
+  }
 
   /** A sessionInputCallback. During a takeover it stores the run's input, and throws taken_over before the model runs. */
   checkTakeover = async (history, newItems) => {

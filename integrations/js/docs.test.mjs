@@ -1,7 +1,9 @@
 // The JavaScript programs of the manual print what the pages say.
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
+import { once } from "node:events";
 import { readFile, rm, writeFile } from "node:fs/promises";
+import { createServer } from "node:net";
 import { basename } from "node:path";
 import { test } from "node:test";
 import { promisify } from "node:util";
@@ -20,11 +22,16 @@ for (const page of ["client/js/README", "docs/develop/serving", ...adapters.map(
     assert.ok(output);
     const file = `.${basename(page)}.mjs`; // here, where the packages are found
     await writeFile(file, program.replaceAll("http://127.0.0.1:7101", edges[0]));
-    try {
-      const env = { ...process.env, OPENAI_AGENTS_DISABLE_TRACING: "1" };
+    const asked = [], outside = createServer((socket) => socket.once("data", (line) => { asked.push(String(line)); socket.destroy(); }));
+    await once(outside.listen(0, "127.0.0.1"), "listening");
+    try { // the reader has an API key, and a proxy stands in for all outside hosts
+      const proxy = `http://127.0.0.1:${outside.address().port}`;
+      const env = { ...process.env, OPENAI_API_KEY: "a-token", OPENAI_AGENTS_DISABLE_TRACING: "0",
+        NODE_USE_ENV_PROXY: "1", http_proxy: proxy, https_proxy: proxy, no_proxy: "127.0.0.1,localhost" };
       const { stdout } = await promisify(execFile)("node", [file], { timeout: 60_000, env });
-      assert.equal(stdout, output);
+      assert.deepEqual([stdout, asked], [output, []]);
     } finally {
+      outside.close();
       await rm(file);
     }
   });

@@ -8,14 +8,17 @@ import uuid
 from dataclasses import dataclass
 from typing import Any
 
-from agents import Agent, OpenAIProvider, RunConfig, Runner, function_tool
+from agents import Agent, OpenAIResponsesModel, Runner, SessionSettings, function_tool, set_tracing_disabled
 from causeway_sync import AsyncClient, Problem
-from causeway_sync.langgraph import CausewaySaver, GraphHandler
+from causeway_sync.langgraph import CausewaySaver, GraphHandler, ToolClaims
 from causeway_sync.openai_agents import CausewaySession
 from langchain.agents import create_agent
-from langchain.agents.middleware import HumanInTheLoopMiddleware
+from langchain.agents.middleware import SummarizationMiddleware, wrap_tool_call
 from langchain_openai import ChatOpenAI
+from openai import AsyncOpenAI
 from pydantic import SecretStr
+
+set_tracing_disabled(True)
 
 
 @dataclass
@@ -38,10 +41,11 @@ class LangGraph(Program):
     """serve answers the questions, and goes on after a decision."""
 
     async def start(self) -> None:
-        model = ChatOpenAI(base_url=self.endpoint, api_key=SecretStr(self.token), model="assistant")
-        saver = CausewaySaver(self.client, prefix="", keep_approvals=True)
-        review = HumanInTheLoopMiddleware({"order": True})
-        graph = create_agent(model, [self.order], middleware=[review], checkpointer=saver)
+        self.saver = saver = CausewaySaver(self.client, prefix="", keep_approvals=True)
+        key = SecretStr(self.token)
+        self.model = model = ChatOpenAI(base_url=self.endpoint, api_key=key, model="assistant", **saver.model_options())
+        gate = wrap_tool_call(ToolClaims(saver, [], approve=["order"]).awrap)
+        graph = create_agent(model, [self.order], middleware=[gate], checkpointer=saver)
         self.serving = asyncio.create_task(self.client.serve(GraphHandler(graph), label="app=python"))
 
     async def create(self) -> str:
@@ -53,11 +57,23 @@ class LangGraph(Program):
         parts = [{"type": "text", "text": text}, {"type": "image_url", "image_url": {"url": picture}}]
         await self.client.session(chat).append({"role": "user", "content": parts if picture else text})
 
+    async def ask_aside(self, chat: str, text: str) -> None:
+        async def consult() -> str:
+            """Asks a specialist."""
+            await create_agent(self.model).ainvoke({"messages": [("user", "Specialist: " + text)]})
+            return "Consulted."
+
+        summarise = SummarizationMiddleware(self.model, trigger=("messages", 5), keep=("messages", 1))
+        graph = create_agent(self.model, [consult], middleware=[summarise], checkpointer=self.saver)
+        await graph.ainvoke({"messages": [("user", text)]}, {"configurable": {"thread_id": chat}})
+        await self.model.ainvoke("Title: " + text)
+
 
 class AgentsSDK(Program):
     async def start(self) -> None:
-        self.agent = Agent(name="intake", model="assistant", tools=[function_tool(self.order, needs_approval=True)])
-        self.config = RunConfig(model_provider=OpenAIProvider(base_url=self.endpoint, api_key=self.token))
+        node = AsyncOpenAI(base_url=self.endpoint, api_key=self.token, default_headers={"Causeway-Task": "agent"})
+        self.model = OpenAIResponsesModel("assistant", node)
+        self.agent = Agent(name="intake", model=self.model, tools=[function_tool(self.order, needs_approval=True)])
 
     async def create(self) -> str:
         return uuid.uuid4().hex
@@ -74,10 +90,19 @@ class AgentsSDK(Program):
 
     async def run(self, chat: str, question: Any) -> None:
         session = self.session(chat)
-        await session.pause(await Runner.run(self.agent, question, session=session, run_config=self.config))
+        config = await session.run_config()
+        await session.pause(await Runner.run(self.agent, question, session=session, run_config=config))
+
+    async def ask_aside(self, chat: str, text: str) -> None:
+        inner, session = Agent(name="specialist", model=self.model), self.session(chat)
+        consult = inner.as_tool("consult", "Asks a specialist.", input_builder=lambda _: "Specialist: " + text)
+        config = await session.run_config(session_settings=SessionSettings(limit=1))
+        await Runner.run(self.agent.clone(tools=[consult]), text, session=session, run_config=config)
+        await Runner.run(inner, "Title: " + text)
 
     async def resume(self, chat: str) -> None:
-        await self.session(chat).resume(self.agent, run_config=self.config)
+        session = self.session(chat)
+        await session.resume(self.agent, run_config=await session.run_config())
 
 
 async def main() -> None:

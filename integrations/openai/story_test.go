@@ -29,8 +29,8 @@ const (
 	changed  = `{"mg":125}`
 )
 
-// TestStory takes one patient for each adapter through two clinics. The programs use the nodes' endpoint with the
-// frameworks' default settings, and the token that their guide recommends.
+// TestStory takes one patient for each adapter through two clinics. The programs use the nodes' endpoint and
+// the token as their guide recommends.
 func TestStory(t *testing.T) {
 	t.Parallel()
 	need.Integrations(t)
@@ -57,6 +57,7 @@ func TestStory(t *testing.T) {
 	all("move", (*story).move)
 	c.connect(t, c.first, true)
 	all("export", (*story).export)
+	all("aside", (*story).askAside)
 
 	before := c.readDisks(t)
 	all("erasure", (*story).erase)
@@ -232,6 +233,46 @@ func (s *story) export(t *testing.T) {
 	got := fmt.Sprintf("proposed %s, %s by %s at %s, %s %s", a.Arguments, a.Decision.Verdict, a.Decision.By, a.Decision.Node, a.Outcome.State, a.Outcome.Arguments)
 	if want := fmt.Sprintf("proposed %s, change by %s at %s, ran %s", proposed, nurse, s.first.Name, changed); got != want || a.Decision.At.IsZero() {
 		t.Errorf("the export says %q at %v, want %q and a time", got, a.Decision.At, want)
+	}
+}
+
+// askAside pins a question. The program then trims or summarises its history, runs an agent as a tool, and asks for a title.
+func (s *story) askAside(t *testing.T) {
+	chat, pinned := s.session(t, s.first, s.operator), personRequest+" "+s.word
+	history, err := chat.History(t.Context(), 0)
+	must(t, err)
+	for _, m := range history {
+		if m.Role == "user" && strings.Contains(string(m.Content), pinned) {
+			e2etest.Call(t, "PATCH", s.first.URL+client.Path("default", s.chat, "/messages/"+m.ID), map[string]any{"pinned": true}, http.StatusOK, nil, s.as(s.operator)...)
+		}
+	}
+	question := orderRequest + " again " + s.word
+	s.must(t, s.first, "ask_aside", s.chat, question)
+	for _, side := range []string{"Specialist: ", "Title: "} {
+		if s.first.cloud.lastRequest(side+question) == "" {
+			t.Errorf("the model got no request %q", side+question)
+		}
+	}
+	var request struct {
+		Messages, Input []struct {
+			Role    string
+			Content json.RawMessage
+		}
+	}
+	must(t, json.Unmarshal([]byte(s.first.cloud.lastRequest(`"`+question)), &request))
+	var roles []string
+	for _, m := range slices.Concat(request.Messages, request.Input) {
+		if strings.Contains(string(m.Content), `"`+pinned+`"`) || m.Role == "user" && strings.Contains(string(m.Content), `"text":"I have a rash`) {
+			roles = append(roles, m.Role)
+		}
+	}
+	if !slices.Equal(roles, []string{"user"}) {
+		t.Errorf("want the pin as the user's, and no other early question, in %s", request)
+	}
+	var sessions struct{ Sessions []struct{ ID string } }
+	e2etest.Call(t, "GET", s.first.URL+e2etest.Sessions, nil, http.StatusOK, &sessions, s.as(s.operator)...)
+	if slices.ContainsFunc(sessions.Sessions, func(one struct{ ID string }) bool { return strings.HasPrefix(one.ID, "chain_") }) {
+		t.Errorf("the endpoint has stored a chain: %v", sessions)
 	}
 }
 

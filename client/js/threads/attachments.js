@@ -72,7 +72,7 @@ export const setFields = (message, fields) => Object.assign(message, fields, { l
  * @param {any} value @param {(message: Message) => Message} change
  * @returns {any}
  */
-function mapMessages(value, change, depth = 0) {
+export function mapMessages(value, change, depth = 0) {
   if (!value || typeof value !== "object" || depth > DEEPEST) return value;
   if (isMessage(value)) return change(value);
   if (Array.isArray(value)) {

@@ -18,6 +18,7 @@ from agents import (
     RunState,
     ToolApprovalItem,
     ToolInputGuardrailTripwireTriggered,
+    UserError,
 )
 from agents.memory import Session
 
@@ -34,6 +35,7 @@ from ._session import SessionCalls
 from ._takeover import taken_over
 from ._turn import is_serving
 
+HAD_CONTEXT = "causeway_had_context"  # in a stored state
 KEY = "paused_run"  # in the metadata of the last calling message, which a customer's token cannot edit
 OUTDATED = "This call was not run, because messages were removed from the conversation while it waited."
 
@@ -63,6 +65,14 @@ class Paused:
     within: float | None  # of `pause`
 
 
+async def _state_of(agent: Agent[Any], paused: Paused, options: dict[str, Any]) -> RunState[Any, Any]:
+    """Refuses to go on without the context of the run, because its tools would get an empty one."""
+    state = dict(paused.state or {})
+    if state.pop(HAD_CONTEXT, False) and options.get("context") is None:
+        raise UserError("the run had a context, which is not stored: give it to resume as context")
+    return await RunState.from_json(agent, state, context_override=options.get("context"))
+
+
 class Runs:
     def __init__(self, session: Session, both: Both, home: Home, read: Callable[[], Steps[tuple[Items, str]]]) -> None:
         self.session, self.both, self.home, self.read = session, both, home, read
@@ -73,6 +83,7 @@ class Runs:
         calls, (items, _) = (yield from self.home.locate()), (yield from self.read())
         whole = result.to_state().to_json(context_serializer=lambda _: {})
         whole["context"]["context"] = {}  # the program's own context may hold secrets
+        whole[HAD_CONTEXT] = result.context_wrapper.context is not None
         ids = [_call_of(item) for item in result.interruptions]
         run = json.dumps({"calls": ids, "within": within, "state": with_references(whole, items)})
         # The session may have the calls of other paused runs, whose messages hold those runs.
@@ -126,7 +137,7 @@ class Runs:
     async def _ask_for_rest(
         self, calls: SessionCalls, agent: Agent[Any], paused: Paused, options: dict[str, Any]
     ) -> None:
-        state = await RunState.from_json(agent, paused.state, context_override=options.get("context"))
+        state = await _state_of(agent, paused, options)
         rest = [item for item in state.get_interruptions() if _call_of(item) not in paused.approvals]
         items, _ = await self.both.run_async(self.read())
         await self.both.run_async(_ask(calls, rest, items, paused.name, paused.holder, paused.within))
@@ -161,7 +172,7 @@ class Runs:
         run, held, state = self.both.run_async, None, None
         try:
             if paused.state:
-                state = await RunState.from_json(agent, paused.state, context_override=options.get("context"))
+                state = await _state_of(agent, paused, options)
                 if not await run(_prepare(state, gate)):
                     return None
             held = await run(_hold(paused, gate))

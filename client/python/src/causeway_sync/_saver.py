@@ -34,6 +34,7 @@ from ._threads.gated import Call
 from ._threads.link import Link, log
 from ._threads.merge import Rules
 from ._threads.messages import name_of
+from ._threads.pins import mark_pins, without_pin_marks
 from ._threads.publishing import at_rest
 from ._threads.reader import BEGINNING, READ, Reader, config_of
 from ._threads.recorder import Recorder
@@ -117,6 +118,7 @@ class SaverSteps:
             yield from self.recorder.prepare(found, values, trusted=DECIDED in config["configurable"])
         if found and not isinstance(caller, View):
             yield from insert_files(self.link.home, [found.checkpoint["channel_values"], found.pending_writes])
+            mark_pins(self.thread.conversation, found.checkpoint["channel_values"])
         return found
 
     def _check_merge(self, note: Mapping[str, Any], settled: AbstractSet[str]) -> None:
@@ -182,6 +184,7 @@ class SaverSteps:
             entry.update(merged=note.get("merged", []), woven=note.get("woven", []))
         found = {channel: deltas.history(self.values, entry, channel, self.rules.messages) for channel in channels}
         yield from insert_files(self.link.home, found)
+        mark_pins(self.thread.conversation, found)
         return found
 
     def branches(self, config: RunnableConfig) -> Steps[list[CheckpointTuple]]:
@@ -224,7 +227,7 @@ class SaverSteps:
         (ns, parent), id, link = _place(config), checkpoint["id"], self.link
         if (note := note_in(checkpoint)).get("of") == parent:  # `get` refuses only the runs that it recognises
             self._check_merge(note, {run_of(config).resolved, *(changed if metadata.get("source") == "update" else ())})
-        checkpoint = {**checkpoint, "channel_values": without_files(checkpoint["channel_values"])}
+        checkpoint = {**checkpoint, "channel_values": without_pin_marks(without_files(checkpoint["channel_values"]))}
         fork = self.thread.visited.pop(parent or "", None)
         if not fork and not ns and metadata.get("source") == "fork" and (ns, parent) in self.thread.archive.continued:
             fork = self.reader.visit()
@@ -266,7 +269,7 @@ class SaverSteps:
         ns, id = _place(config)
         if not id:
             raise ValueError("config has no checkpoint_id")
-        task = replace(task, writes=without_files(task.writes))
+        task = replace(task, writes=without_pin_marks(without_files(task.writes)))
         waiting, written = run_of(config).note.get("waiting"), {channel for channel, _ in task.writes}
         if waiting and (written == {INTERRUPT} or (RESUME in written and task.id == NO_TASK)):
             raise AmbiguousResume(self.link.home.id, waiting)

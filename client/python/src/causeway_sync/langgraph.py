@@ -7,7 +7,7 @@ from types import EllipsisType
 from typing import Any, Concatenate
 
 from langchain_core.messages import BaseMessage
-from langchain_core.runnables import RunnableConfig
+from langchain_core.runnables import RunnableConfig, ensure_config
 from langgraph.checkpoint.base import (
     BaseCheckpointSaver,
     ChannelVersions,
@@ -25,6 +25,7 @@ from ._core import Steps
 from ._errors import AmbiguousResume, StaleResume, UnmergedChannels
 from ._graph_handler import GraphHandler
 from ._homes import Home, Homes
+from ._model_headers import http_clients
 from ._saver import SaverSteps
 from ._store import CausewayStore as CausewayStore
 from ._threads.link import Link
@@ -108,6 +109,18 @@ class CausewaySaver(BaseCheckpointSaver[str]):
         for name in ("get_tuple", "aget_tuple"):
             if (method := getattr(cls, name)) is not getattr(CausewaySaver, name):
                 setattr(cls, name, noting_caller(method))
+
+    def model_options(self) -> dict[str, Any]:
+        """Options for a ``ChatOpenAI`` that asks a node: ``ChatOpenAI(base_url=…, **saver.model_options())``.
+
+        The node then stores no request, and the model gets the thread's pins also after the graph has trimmed them.
+        """
+
+        def find_home() -> Home | None:
+            thread = ensure_config().get("configurable", {}).get("thread_id")
+            return None if thread is None else Home(self._homes, str(thread))
+
+        return http_clients(self._both, find_home)
 
     def _run[**P, T](self, thread: object, method: Method[P, T], /, *args: P.args, **kwargs: P.kwargs) -> T:
         """Takes an id of any type, such as a UUID. As with LangGraph's own savers, its text is what counts."""

@@ -1,10 +1,11 @@
 """Keeps the conversations of the OpenAI Agents SDK in causeway."""
 
 from collections.abc import Callable, Collection, Mapping
+from dataclasses import replace
 from itertools import dropwhile
 from typing import Any
 
-from agents import Agent, RunResult, RunResultStreaming
+from agents import Agent, ModelSettings, RunConfig, RunResult, RunResultStreaming
 from agents.items import TResponseInputItem
 from agents.memory.session_settings import SessionSettings, coerce_session_settings, resolve_session_limit
 
@@ -20,6 +21,7 @@ from ._errors import Problem
 from ._history import View, forget, read, read_takeover
 from ._homes import MISSING, Home, Homes
 from ._items import Form, is_further, is_question, to_item, to_message, with_files
+from ._model_headers import model_headers
 from ._replace import MOST_MESSAGES, append_messages, replace_messages
 from ._takeover import refuse_answer
 from ._turn import is_serving
@@ -121,6 +123,12 @@ class CausewaySession:
         """
         check_within(within)
         return await self._runs.resume(agent, claim, patience, within, options)
+
+    async def run_config(self, **options: Any) -> RunConfig:
+        """A ``RunConfig`` with these options, for a model at a node. The model then gets this session's pins."""
+        settings = options.pop("model_settings", None) or ModelSettings()
+        headers = {**(settings.extra_headers or {}), **await self._both.run_async(model_headers(self._home))}
+        return RunConfig(model_settings=replace(settings, extra_headers=headers), **options)
 
     async def replace_items(self, items: list[TResponseInputItem]) -> None:
         """Replaces the history in one commit. What others have added since this object read it stays."""

@@ -30,7 +30,7 @@ def insert_files(home: Home, value: Any) -> Steps[None]:
         found.append(message)
         return message
 
-    _map_messages(value, collect)
+    map_messages(value, collect)
     places = [
         (message, at, file)
         for message in found
@@ -53,7 +53,7 @@ def insert_files(home: Home, value: Any) -> Steps[None]:
 
 def without_files[T](value: T) -> T:
     """Undoes `insert_files` in a copy. What has no such files is not copied."""
-    return cast(T, _map_messages(value, _as_stored))
+    return cast(T, map_messages(value, _as_stored))
 
 
 def _as_stored(message: BaseMessage) -> BaseMessage:
@@ -76,7 +76,7 @@ def _digest(part: Any) -> str:
     return hashlib.sha256(json.dumps(part, sort_keys=True, default=repr).encode()).hexdigest()[:32]
 
 
-def _map_messages(value: Any, change: Callable[[BaseMessage], BaseMessage], depth: int = 0) -> Any:
+def map_messages(value: Any, change: Callable[[BaseMessage], BaseMessage], depth: int = 0) -> Any:
     """The value with each message changed, or the very same value if no message has changed."""
     if value is None or type(value) in (str, int, float, bool) or depth > DEEPEST:
         return value
@@ -84,12 +84,12 @@ def _map_messages(value: Any, change: Callable[[BaseMessage], BaseMessage], dept
         return change(value)
     if is_send(value):
         send = copy(value)
-        send.arg = _map_messages(value.arg, change, depth + 1)
+        send.arg = map_messages(value.arg, change, depth + 1)
         return value if send.arg is value.arg else send
     if type(value) not in (dict, list) and not isinstance(value, tuple):
         return value
     old = list(value.values() if type(value) is dict else value)
-    new = [_map_messages(one, change, depth + 1) for one in old]
+    new = [map_messages(one, change, depth + 1) for one in old]
     if all(a is b for a, b in zip(old, new, strict=True)):
         return value
     if type(value) is dict:
