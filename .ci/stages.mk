@@ -89,8 +89,8 @@ integrations/langgraph/.sources: integrations/langgraph/requirements.txt | clien
 
 LLAMA_SERVER ?= llama-server
 # llama-test: a cut site answers with a real llama.cpp server (needs llama-server, and downloads a model of 270 MB).
-llama-test: build bin/smollm2.gguf integrations/llama/.venv
-	integrations/llama/.venv/bin/python integrations/llama/offline.py bin/causeway $(LLAMA_SERVER) bin/smollm2.gguf
+llama-test: build bin/smollm2.gguf integrations/llama/.venv bin/trl/trl/chat_templates
+	integrations/llama/.venv/bin/python integrations/llama/offline.py bin/causeway $(LLAMA_SERVER) bin/smollm2.gguf bin/trl/trl/chat_templates/qwen2_5.jinja
 
 OLLAMA ?= ollama
 # ollama-test: the same with Ollama and the settings of the guide (needs ollama).

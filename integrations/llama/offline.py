@@ -1,6 +1,7 @@
 """Cuts a site off from the core and the cloud model, and checks that llama.cpp answers from the history.
 
-Usage: offline.py CAUSEWAY LLAMA_SERVER MODEL.gguf. `causeway dev` is the core, the cloud stand-in and the other site.
+Usage: offline.py CAUSEWAY LLAMA_SERVER MODEL.gguf TEMPLATE.jinja. The chat template must have tools.
+`causeway dev` is the core, the cloud stand-in and the other site.
 """
 
 import json
@@ -91,7 +92,9 @@ def client(port: int) -> OpenAI:
 def check_tool_choice(shop: OpenAI) -> None:
     """A named tool is called, also for structured output, and none forbids each call."""
     shape = {"type": "object", "properties": {"urgent": {"type": "boolean"}}, "required": ["urgent"]}
-    tools: Any = [{"type": "function", "function": {"name": name, "parameters": shape}} for name in ("triage", "refund")]
+    tools: Any = [
+        {"type": "function", "function": {"name": name, "parameters": shape}} for name in ("triage", "refund")
+    ]
 
     def calls(choice: Any) -> list[tuple[str, Any]]:
         question: Any = [{"role": "user", "content": "Call refund. I want my money."}]
@@ -136,7 +139,6 @@ def check(cut: threading.Event) -> None:
     cloud, local = get(SHOP, "/v1/status")["models"]
     assert (cloud["failures"], local["fallbacks"]) == (1, 2), "only one turn may wait for the cloud"
     assert (len(items(shop)), len(items(office))) == (6, 2)
-    check_tool_choice(shop)
     cut.clear()
     wait("the offline turns at the other site", lambda: items(office) == items(shop))
     print("The link is back, and the other site has both turns.")
@@ -168,13 +170,17 @@ def sites(causeway: str, cut: threading.Event, cloud: dict[str, Any], fallback: 
         yield
 
 
-def main(causeway: str, llama_server: str, model: str) -> None:
+def main(causeway: str, llama_server: str, model: str, template: str) -> None:
     cut = threading.Event()
+    options = ("--host", HOST, "--port", LLAMA, "-c", 2048, "-t", 1, "--chat-template-file", template)
     with (
-        running(LLAMA, "/health", llama_server, "-m", model, "--host", HOST, "--port", LLAMA, "-c", 2048, "-t", 1),
+        running(LLAMA, "/health", llama_server, "-m", model, *options),
         sites(causeway, cut, {"silence": "2s"}, {"silence": "2m"}),
     ):
         check(cut)
+        cut.set()
+        check_tool_choice(client(SHOP))
+        cut.clear()
 
 
 if __name__ == "__main__":

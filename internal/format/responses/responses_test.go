@@ -29,7 +29,7 @@ func TestRequests(t *testing.T) {
 			"tools":[{"type":"function","name":"f","parameters":{},"strict":null}],"tool_choice":{"type":"function","name":"f"},
 			"text":{"format":{"type":"json_schema","name":"s","schema":{}}}}`,
 			`{` + chat + `,"messages":[{"role":"system","content":"Be brief"},{"role":"user","content":"H"}],"temperature":0,"max_tokens":9,"reasoning_effort":"low",
-			"tools":[{"type":"function","function":{"name":"f","parameters":{}}}],"tool_choice":"required",
+			"tools":[{"type":"function","function":{"name":"f","parameters":{}}}],"tool_choice":"required","parallel_tool_calls":false,
 			"response_format":{"type":"json_schema","json_schema":{"name":"s","schema":{}}}}`},
 		{PassOn, `{"store":true,"conversation":"c","metadata":{},"include":["x"],"max_tool_calls":1}`,
 			`{"model":"m","stream":true,"store":false,"input":[{"role":"user","content":"H"}],"include":["x","reasoning.encrypted_content"],"max_tool_calls":1}`},

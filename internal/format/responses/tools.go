@@ -41,6 +41,7 @@ func (r *Request) translateTools(tools, choice json.RawMessage) error {
 		choice = encode(object{"type": "function", "function": object{"name": functions[i]["name"]}})
 		if !r.hasResponses { // llama.cpp takes only a string, and reads a named tool as auto
 			functions, choice = functions[i:i+1], encode("required")
+			r.hint("", "parallel_tool_calls", encode(false)) // a named tool is called once
 		}
 	case !absent(choice) && !slices.Contains([]string{"auto", "none", "required"}, text(choice)):
 		return notInChat("tool_choice")
