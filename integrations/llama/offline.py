@@ -106,8 +106,8 @@ def check_tool_choice(shop: OpenAI) -> None:
         return [(call.function.name, json.loads(call.function.arguments)) for call in made if call.type == "function"]
 
     assert calls("none") == []
-    named = calls({"type": "function", "function": {"name": "triage"}})
-    assert named and all(name == "triage" and isinstance(arguments["urgent"], bool) for name, arguments in named)
+    ((name, arguments),) = calls({"type": "function", "function": {"name": "triage"}})
+    assert name == "triage" and isinstance(arguments["urgent"], bool)
 
 
 def check(cut: threading.Event) -> None:

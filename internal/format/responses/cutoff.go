@@ -48,6 +48,7 @@ func stopList(stop json.RawMessage) []json.RawMessage {
 func cutoffOf(fields Fields) cutoff {
 	c := cutoff{keepStop: string(fields["include_stop_str_in_output"]) == "true", oneCall: string(fields["parallel_tool_calls"]) == "false"}
 	c.choice = toolChoiceOf(fields["tool_choice"])
+	c.oneCall = c.oneCall || c.choice.once
 	for _, stop := range stopList(fields["stop"]) {
 		if text(stop) != "" {
 			c.stops = append(c.stops, text(stop))

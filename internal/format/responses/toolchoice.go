@@ -17,6 +17,7 @@ var ErrChoiceIgnored = fmt.Errorf("%w: the answer does not follow tool_choice", 
 type toolChoice struct {
 	none     bool
 	required bool
+	once     bool     // the choice names one tool, which is called once
 	names    []string // of the tools that may be called; nil: all
 }
 
@@ -27,7 +28,7 @@ func toolChoiceOf(choice json.RawMessage) (c toolChoice) {
 	case text(f["type"]) == "allowed_tools":
 		mode = text(f["mode"])
 	case f != nil:
-		mode, tools = "required", []json.RawMessage{choice}
+		mode, tools, c.once = "required", []json.RawMessage{choice}, true
 	}
 	c.none, c.required = mode == "none", mode == "required"
 	for _, tool := range tools {

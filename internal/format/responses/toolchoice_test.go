@@ -46,6 +46,7 @@ func TestToolChoiceHoldsAtAServerThatIgnoresIt(t *testing.T) {
 		{`"required"`, "refund", []string{call(0, "refund")}},
 		{`"required"`, broken, []string{words}},
 		{named, "triage", []string{call(0, "triage"), call(1, "refund")}},
+		{named, "triage", []string{call(0, "triage"), call(1, "triage")}},
 		{named, broken, []string{words, call(0, "refund")}},
 		{`{"type":"allowed_tools","mode":"auto","tools":[` + named + `]}`, "message", []string{words, call(0, "refund")}},
 	} {
