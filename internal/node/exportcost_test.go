@@ -41,8 +41,8 @@ func TestCostOfAPersonsExport(t *testing.T) {
 	}
 	export := func() uint64 {
 		answer, lookups := call("GET", "/export?label=user=eve&as=rows", "")
-		if got := strings.Count(answer, "\n"); got != hers {
-			t.Errorf("the export has %d rows, want %d", got, hers)
+		if got := strings.Count(answer, "\n"); got != 2*hers {
+			t.Errorf("the export has %d rows, want a message and the labels of %d sessions", got, hers)
 		}
 		return lookups
 	}
