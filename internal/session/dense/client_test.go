@@ -45,11 +45,6 @@ func (w *world) newRequest(n *node, s step) *request {
 		if cmd.Session == "" {
 			cmd.Session = id
 		}
-		deadline, _ := cmd.Do.(session.SetExpiry)
-		if deadline.OfKeys && w.avoidsKnownFaults && w.plan.has("remove") && w.plan.has("clear", "rewrite", "renew") {
-			deadline.OfKeys = false // see testdata/known/key-deadline-differs.txt
-			cmd.Do = deadline
-		}
 		if w.plan.has("retry", "reuse-key") && cmd.Key == "" {
 			cmd.Key = fmt.Sprintf("k%d/%d", number, i)
 			cmd.Request = session.Digest{1, byte(number)}

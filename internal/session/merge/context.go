@@ -77,8 +77,8 @@ func (a *applier) reset(path string) error {
 
 func (a *applier) adjust(changes []session.Adjustment) error {
 	sums := map[string]int64{}
+	a.noteAdjustedPaths(changes)
 	for i := range changes {
-		a.Head.NotePath(changes[i].Path)
 		if c := &changes[i]; c.Kind == session.CounterAdd {
 			sums[c.Path] = session.AddClamped(sums[c.Path], c.By)
 		}

@@ -290,7 +290,7 @@ func (a *applier) clear(x *session.Remove, note *session.Scrub) error {
 		note.From = min(note.From, first)
 	}
 	if !mergesAnew {
-		return a.clearContext(deps.Covers)
+		return a.clearSeenContext(cleared.Seen)
 	}
 	// A removed retry, or a write whose causes the author lacked, may have replaced a write that stays. That one counts again.
 	if err := a.clearContext(func(vclock.Dot) bool { return true }); err != nil {

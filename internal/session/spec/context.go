@@ -51,6 +51,14 @@ func (c contextWrites) paths() (paths []string) {
 	return slices.Compact(paths)
 }
 
+// filledPaths returns the paths at which a value, an addition or an insertion was written.
+func (c contextWrites) filledPaths() []string {
+	return slices.DeleteFunc(c.paths(), func(path string) bool {
+		setting, _ := c.setting(path)
+		return len(setting)+len(c.changing(path, session.CounterAdd))+len(c.changing(path, session.SetInsert)) == 0
+	})
+}
+
 // setting returns the writes of a value to a path, and each value by the first try of its write. A deletion is "".
 // A retry may name more paths than the first try, because a patch also deletes the leaves that its node has below it.
 func (c contextWrites) setting(path string) (writes []write, values map[*op]string) {

@@ -136,12 +136,12 @@ func (s *Session) setTimes(h history, opening *op) {
 }
 
 // outlivesKeys reports whether the session has more than the Redis keys that a deadline is meant for: anything else
-// that a client can store, or a key that was set later and without a deadline.
+// that a client has stored and no clearing has taken, or a key that was set later and without a deadline.
 func (s *Session) outlivesKeys(h history, deadline *op) bool {
 	isBesideKeys := func(path string) bool { return !strings.HasPrefix(path+"/", "/"+session.KeysMember+"/") }
 	isLaterKey := func(o *op) bool { return o.Lasting && o.Made().Wall > deadline.Made().Wall }
 	return len(s.Tree) > 0 || len(h.claims()) > 0 || len(all[session.TextEdit](h)) > 0 ||
-		slices.ContainsFunc(h.contextWrites().paths(), isBesideKeys) || slices.ContainsFunc(h, isLaterKey)
+		slices.ContainsFunc(h.contextWrites().filledPaths(), isBesideKeys) || slices.ContainsFunc(h, isLaterKey)
 }
 
 // Owner is the node at which the user wrote last. Epoch counts the moves between nodes. Both are empty in a
