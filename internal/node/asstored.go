@@ -17,7 +17,10 @@ func (n *Node) messagesAsStored(ctx context.Context, space, id string, q service
 	err = n.store.View(func(r session.Reader) error {
 		s := n.slotted(ctx, r)
 		defer s.leave()
-		msgs, next, err = modelview.Messages(set.Over(s), space, id, q)
+		shown, err := n.expiredKeys.hideList(set.Over(s), space, id)
+		if err == nil {
+			msgs, next, err = modelview.Messages(shown, space, id, q)
+		}
 		return err
 	})
 	if errors.Is(err, session.ErrHistoryAway) {

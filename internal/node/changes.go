@@ -185,6 +185,9 @@ func (n *Node) MessageByID(ctx context.Context, space, id, message string) (msg 
 	}
 	found := make([]session.Message, 1)
 	err = n.showAndExpand(ctx, space, func(r session.Reader, x *largevalue.Reader) error {
+		if r, err = n.expiredKeys.hideList(r, space, id); err != nil {
+			return err
+		}
 		m := &found[0]
 		if *m, err = views.MessageByID(r, space, id, message); err != nil {
 			return err
@@ -263,7 +266,7 @@ func (n *Node) behind(ctx context.Context, space, id string, since vclock.Vector
 				}
 			}
 			if err == nil {
-				err = filter.InSession(changes)
+				err = filter.InSession(id, changes)
 			}
 		}
 		if err != nil {

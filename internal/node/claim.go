@@ -17,6 +17,9 @@ func (n *Node) Tool(ctx context.Context, space, id string, do session.ClaimTool)
 	}
 	err = largevalue.Read(ctx, n.files, space, func(x *largevalue.Reader) error {
 		err := n.look(func(r session.Reader) error {
+			if r, err = n.expiredKeys.hideList(r, space, id); err != nil {
+				return err
+			}
 			t, err = views.ToolOf(r, space, id, do)
 			return err
 		})

@@ -1,14 +1,16 @@
 package node
 
 import (
+	"context"
 	"fmt"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/format/large"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/keyexpiry"
 )
 
-// expiredKeys hides the values of expired Redis keys from the clients of the other APIs.
+// expiredKeys hides the values and messages of expired Redis keys from the clients of the other APIs.
 type expiredKeys struct {
 	reads        *storeReads
 	clockDispute func() time.Duration // see [Node.ClockDispute]
@@ -59,4 +61,53 @@ func (k *expiredKeys) hideInAnswer(space, id string, doc *session.Document) erro
 		return fmt.Errorf("the write is stored, but its answer cannot be read: %w", err)
 	}
 	return nil
+}
+
+// hideList returns a reader in which the messages of a session's expired Redis list are redacted. For any other session it returns r.
+func (k *expiredKeys) hideList(r session.Reader, space, id string) (session.Reader, error) {
+	list, err := keyexpiry.FindExpiredList(r, space, id, k.clock)
+	if list == nil {
+		return r, err
+	}
+	if files, expands := r.(large.Marker); expands {
+		return uncachedReader{list, files}, nil
+	}
+	return list, nil
+}
+
+// uncachedReader is a [messageReader] without the read cache.
+type uncachedReader struct {
+	session.Reader
+	large.Marker
+}
+
+// listsIn returns the [search.Space].Hiding of a space.
+func (k *expiredKeys) listsIn(r session.Reader, space string) func(id string) (session.Reader, error) {
+	return func(id string) (session.Reader, error) {
+		list, err := keyexpiry.FindExpiredList(r, space, id, k.clock)
+		if list == nil {
+			return nil, err
+		}
+		return list, nil
+	}
+}
+
+// refuseEdit refuses the edit of a message in an expired list. No reader would get the edit, and its answer may repeat the message.
+func (k *expiredKeys) refuseEdit(ctx context.Context, cmd *session.Command) error {
+	do, edits := cmd.Do.(session.EditMessage)
+	if !edits {
+		return nil
+	}
+	return k.reads.withRepair(ctx, func() error {
+		return k.reads.look(func(r session.Reader) error {
+			list, err := keyexpiry.FindExpiredList(r, cmd.Space, cmd.Session, k.clock)
+			if list == nil {
+				return err
+			}
+			if hidden, err := list.Hides(do.ID); err != nil || !hidden {
+				return err
+			}
+			return fmt.Errorf("message %.140q has expired: %w", do.ID, session.ErrMessageRedacted)
+		})
+	})
 }

@@ -26,6 +26,7 @@ func (n *Node) Search(ctx context.Context, space string, q search.Query) (search
 			s := search.Space{Source: n.searchSource(set.Over(r), space), Stored: r, Behind: behind}
 			s.Withheld = func(id string) (bool, error) { return set.RemovalWaits(r, n.cfg.Name, space, id) }
 			s.Overdue = func(id string) (bool, error) { return overdue.of(set.Over(r), space, id) }
+			s.Hiding = n.expiredKeys.listsIn(set.Over(r), space)
 			for _, one := range set.All() {
 				if one.Space == space {
 					s.Ahead = append(s.Ahead, one.ID)

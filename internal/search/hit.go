@@ -70,7 +70,11 @@ func (r *running) confirm(c *candidate) (*Hit, error) {
 			return nil, err
 		}
 	}
-	t, err := listing.TranscriptOf(r, r.Source.Space, c.session)
+	shown, err := r.readerOf(c.session)
+	if err != nil {
+		return nil, err
+	}
+	t, err := listing.TranscriptOf(shown, r.Source.Space, c.session)
 	if t == nil {
 		return nil, err
 	}
@@ -107,9 +111,13 @@ const neighbourPages = 32
 
 // neighbours returns the messages before or behind a hit. It reads no further than it must, since older messages may be at the core.
 func (r *running) neighbours(id string, q session.Query) (list []Neighbour, _ error) {
+	shown, err := r.readerOf(id)
+	if err != nil {
+		return nil, r.omit(err)
+	}
 	for range neighbourPages {
 		q.Limit = r.q.Around - len(list)
-		page, next, err := views.Messages(r, r.Source.Space, id, q)
+		page, next, err := views.Messages(shown, r.Source.Space, id, q)
 		if errors.Is(err, session.ErrNoMessage) { // the key of a claim only looked like a call
 			return nil, nil
 		}

@@ -23,6 +23,9 @@ type Space struct {
 	Withheld func(session string) (bool, error)
 	// Overdue reports whether the time of a session is over, although no op says so yet. It may be nil.
 	Overdue func(session string) (bool, error)
+	// Hiding returns a reader in which messages of a session are redacted, although no op says so. It returns nil for a session
+	// without such messages. It may be nil.
+	Hiding func(id string) (session.Reader, error)
 }
 
 // cursor says where the next page begins: in a session, or behind it. That is always a session which the client may read.
@@ -175,12 +178,13 @@ func (r *running) candidates(t *listing.Transcript, after cursor) (found []candi
 		return nil, nil
 	}
 	before, given := slices.Clone(r.having), candidate{session: t.Session(), slot: after.Slot, at: after.At}
+	hidden := hiddenMatches{space: r.Space, id: t.Session()}
 	s := scan{Source: &r.Source, t: t, terms: r.terms, visit: func(e *entry) {
 		if e.omitted != omitHistory && !r.q.admits(e) {
 			return
 		}
 		r.omitted |= e.omitted
-		if e.length == 0 {
+		if e.length == 0 || len(e.counts) > 0 && hidden.has(e.slot) {
 			return
 		}
 		r.work += int64(e.length) * int64(len(r.terms)/4)
@@ -191,7 +195,7 @@ func (r *running) candidates(t *listing.Transcript, after cursor) (found []candi
 		}
 	}}
 	whole, err := s.run(&r.front)
-	if err != nil {
+	if err = cmp.Or(err, hidden.err); err != nil {
 		return nil, r.omit(err)
 	}
 	if !whole {

@@ -5,11 +5,12 @@ import (
 	"strings"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/sync/keyexpiry"
 )
 
 // RedisMessages is the member of a context, below "redis", in which clients of Redis keep a deadline for the
 // session's messages. The messages are hidden and later removed by it, so writing it counts as setting an expiry.
-const RedisMessages = "messages"
+const RedisMessages = keyexpiry.ListPart
 
 // setsRedisDeadline reports whether a context, or a merge patch of one, has that member.
 func setsRedisDeadline(context []byte) bool {

@@ -63,11 +63,19 @@ func (f *Filter) Wrap(shown func(*session.Op) (session.Change, error)) func(*ses
 	}
 }
 
-// InSession filters changes of one session that is shown. Those have no expired content, so only values are looked at.
-func (f *Filter) InSession(changes []session.Change) error {
+// InSession filters changes of one session that is shown. Only its values and an expired Redis list are looked at.
+func (f *Filter) InSession(id string, changes []session.Change) error {
+	if len(changes) == 0 {
+		return nil
+	}
+	expired, err := keyexpiry.FindExpiredList(f.Reader, f.Space, id, func() keyexpiry.Clock { return f.KeyClock })
+	if err != nil {
+		return err
+	}
 	for i := range changes {
 		c := &changes[i]
-		if f.News || c.Context == nil && c.Type != "edit" {
+		mayHaveExpired := expired != nil && showsMessage(c)
+		if !mayHaveExpired && (f.News || c.Context == nil && c.Type != "edit") {
 			continue
 		}
 		dot, err := vclock.ParseDot(c.Dot)
@@ -99,6 +107,13 @@ func (f *Filter) apply(op *session.Op, c *session.Change) error {
 		dropContent(c)
 		return nil
 	}
+	keys := &s.keys
+	if owed {
+		keys = &s.owedKeys
+	}
+	if err := hideExpiredList(keys, op, c); err != nil {
+		return err
+	}
 	if !s.Head.Vector.Covers(op.Dot) { // the op waits, so nothing has replaced it
 		return nil
 	}
@@ -114,10 +129,23 @@ func (f *Filter) apply(op *session.Op, c *session.Change) error {
 	case f.News && !reused, rollout.Is(op.Session): // the changes of a rollout are the history that the console shows
 		return nil
 	}
-	if owed {
-		return f.dropReplaced(s, &s.owedKeys, op, c)
+	return f.dropReplaced(s, keys, op, c)
+}
+
+func showsMessage(c *session.Change) bool {
+	return c.Type != "redact" && (c.Message != nil || c.Tool != nil)
+}
+
+// hideExpiredList shows the message in a change as redacted, if it has expired with its Redis list.
+func hideExpiredList(keys *keyexpiry.Check, op *session.Op, c *session.Change) error {
+	if !showsMessage(c) {
+		return nil
 	}
-	return f.dropReplaced(s, &s.keys, op, c)
+	list, err := keys.ExpiredList()
+	if list == nil {
+		return err
+	}
+	return list.HideInChange(op, c)
 }
 
 func showsContent(c *session.Change) bool {

@@ -22,6 +22,9 @@ func MayHaveKeys(context []byte) bool {
 
 // HideInDocument takes the values of expired keys out of the session's context and conflicts.
 func (c *Check) HideInDocument(doc *session.Document) (err error) {
+	if err := c.hideListConflicts(doc); err != nil {
+		return err
+	}
 	if doc.Context, err = c.withoutExpired(doc.Context); err != nil {
 		return err
 	}

@@ -1,5 +1,5 @@
-// Package keyexpiry decides when a Redis string, hash or set ends before its session. The value stays in the session's context
-// until the key is written again, so the Redis endpoint and all other readers must leave it out. See
+// Package keyexpiry decides when a Redis key ends before its session. A string, hash or set stays in the session's context
+// until the key is written again, so the Redis endpoint and all other readers must leave it out. list.go does that for a list. See
 // internal/session/keydeadline.go for the deadlines that spare a session.
 //
 // Deadlines are milliseconds since 1970. A part is the member of the context, below "redis", that has one key.
@@ -84,7 +84,9 @@ type Check struct {
 	Source *session.Source
 	Clock  Clock
 
-	expired map[string]bool // by part
+	expired   map[string]bool // by part
+	list      *ExpiredList
+	listKnown bool
 }
 
 // Hides reports whether a path of the context is in the value of an expired key.

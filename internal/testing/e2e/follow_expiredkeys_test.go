@@ -91,3 +91,37 @@ func testExpiredKeysOfALastingSessionAreOnlyForEarlierFeeds(t *testing.T) {
 		wantWords(t, "the "+feed+" feed", changesAt(t, node+spacePath, "&feed="+feed), lasting+" "+brief, "")
 	}
 }
+
+func TestExpiredListOfALastingSessionIsOnlyForEarlierFeeds(t *testing.T) {
+	e2etest.Virtual(t, testExpiredListOfALastingSessionIsOnlyForEarlierFeeds)
+}
+
+func testExpiredListOfALastingSessionIsOnlyForEarlierFeeds(t *testing.T) {
+	c, addresses := e2etest.NewRedis(t, 1)
+	node, redis := c.Sites[0].URL, dialRedis(t, addresses[0])
+	ann := node + e2etest.Sessions + "/ann"
+	registerFeed(t, node, "first")
+	redis("RPUSH message_store:ann fridge", "SET ann kettle")
+	registerFeed(t, node, "second")
+	wantWords(t, "the messages before the deadline", e2etest.Page(t, ann+"/messages"), "fridge", "")
+	redis("PEXPIRE message_store:ann 500")
+	e2etest.Await(t, "the list to expire", func() bool { return redis("EXISTS message_store:ann") == ":0" })
+	registerFeed(t, node, "late")
+
+	var answer json.RawMessage
+	e2etest.Call(t, "POST", ann+"/messages", object{"role": "user", "content": "mixer"}, 201, &answer)
+	for what, text := range map[string]string{
+		"the messages":          e2etest.Page(t, ann+"/messages"),
+		"the copy":              e2etest.Page(t, ann+"/copy"),
+		"the session's changes": changesAt(t, ann, ""),
+		"the space's changes":   changesAt(t, node+spacePath, ""),
+		"a new feed":            changesAt(t, node+spacePath, "&feed=late"),
+	} {
+		wantWords(t, what, text, "mixer", "fridge")
+	}
+	for _, feed := range []string{"first", "second"} {
+		wantWords(t, "the "+feed+" feed", changesAt(t, node+spacePath, "&feed="+feed), "mixer fridge", "")
+	}
+	redis("RPUSH message_store:ann toaster")
+	wantWords(t, "the next list", e2etest.Page(t, ann+"/messages"), "mixer toaster", "fridge")
+}
