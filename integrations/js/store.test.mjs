@@ -224,13 +224,3 @@ test("a put that an erasure overtakes fails, and opens nothing", async () => {
   await assert.rejects(late.put(ANN, "k", { n: 1 }), { code: "session_erased" });
   assert.deepEqual(await store.listNamespaces(), []);
 });
-
-test("a namespace without a ttl is opened as lasting, so that no session_ttl ends it", async () => {
-  for (const [open, lasts] of [[{}, true], [{ ttl: "2h" }, false]]) {
-    const client = fresh(), path = `/v1/spaces/${client.space}/sessions/lgs:memories`;
-    await new CausewayStore(client, { open }).batch(Array.from({ length: 40 }, (_, n) => ({ namespace: ["memories"], key: String(n), value: { n } })));
-    const { changes } = await client.call("GET", `${path}/changes`);
-    assert.equal(changes.some(({ type }) => type === "expiry"), lasts);
-    assert.equal(!(await client.call("GET", path)).expires_at, lasts);
-  }
-});

@@ -9,6 +9,7 @@ from operator import add
 from pathlib import Path
 from typing import Annotated, Any, TypedDict
 
+import httpx2
 import pytest
 from causeway_sync import AsyncClient, Client
 from causeway_sync.langgraph import CausewaySaver, CausewayStore
@@ -78,6 +79,18 @@ def test_any_namespace_and_key(name: str) -> None:
         assert store.search(()) == []
         store.batch([PutOp(("many",), str(at), {}) for at in range(1100)])
         assert len(store.search(("many",), limit=2000)) == 1100
+
+
+def test_namespace_without_ttl_is_opened_as_lasting(name: str) -> None:
+    """So a node's session_ttl does not end it. The first commit has as many items as a batch takes."""
+    client = Client(EDGES[0])
+    CausewayStore(client).batch([PutOp((name, "lasting"), str(key), {"n": key}) for key in range(40)])
+    CausewayStore(client, ttl="2h").put((name, "brief"), "k", {"n": 1})
+    for namespace, lasts in {"lasting": True, "brief": False}.items():
+        session = f"{EDGES[0]}/v1/spaces/default/sessions/lgs:{name}.{namespace}"
+        changes = httpx2.get(f"{session}/changes").raise_for_status().json()["changes"]
+        assert any(change["type"] == "expiry" for change in changes) == lasts
+        assert (httpx2.get(session).raise_for_status().json()["expires_at"] is None) == lasts
 
 
 async def test_labels_and_ttl(name: str) -> None:

@@ -12,6 +12,7 @@ from agents import (
     RunState,
     ToolGuardrailFunctionOutput,
     ToolInputGuardrailTripwireTriggered,
+    UserError,
     function_tool,
     tool_input_guardrail,
     tool_output_guardrail,
@@ -297,6 +298,16 @@ async def test_two_paused_runs_of_an_agent_as_a_tool_keep_their_own_states(name)
     for one in bank.chat.approvals(open=True):
         bank.chat.decide(one["call"], "approve")
     assert (await bank.resume(), await bank.resume(), sorted(bank.paid)) == ("done", "done", [6, 7, 90])
+
+
+async def test_a_run_with_a_context_goes_on_only_with_one(name):
+    bank = Bank(name)
+    paused = await Runner.run(bank.agent(refunds(5)), "It leaks.", session=bank.session, context={"till": 3})
+    (asked,) = await bank.session.pause(paused)
+    bank.chat.decide(asked["call"], "approve")
+    with pytest.raises(UserError, match="had a context"):
+        await bank.resume()
+    assert (await bank.resume(context={"till": 3}), bank.paid) == ("done", [5])
 
 
 async def test_a_run_goes_on_after_a_grant_that_never_arrived(name, monkeypatch):

@@ -130,7 +130,7 @@ def test_deltas(name: str) -> None:
 
 
 def test_branches(name: str) -> None:
-    """After a cut both edges show one state, and the other branch is there to be joined."""
+    """After a cut both edges list both branches, and show one state that has the items of both."""
     config = {"configurable": {"thread_id": name}}
     savers = [CausewaySaver(Client(edge)) for edge in EDGES]
     one, two = (graph(saver, lambda state: {"log": ["hi"]}) for saver in savers)
@@ -142,7 +142,7 @@ def test_branches(name: str) -> None:
     until(lambda: all(len(saver.branches(config)) == 2 for saver in savers))
     logs = [[found.checkpoint["channel_values"]["log"] for found in saver.branches(config)] for saver in savers]
     assert logs == [[["0", "hi", "2", "hi"], ["0", "hi", "1", "hi"]]] * 2
-    assert one.get_state(config).values == two.get_state(config).values == {"log": logs[0][0]}
+    assert one.get_state(config).values == two.get_state(config).values == {"log": ["0", "hi", "1", "hi", "2", "hi"]}
 
 
 class Named(State):

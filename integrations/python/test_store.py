@@ -4,7 +4,6 @@ import random
 import time
 from typing import Any
 
-import httpx2
 from causeway_sync import AsyncClient, Client
 from causeway_sync.langgraph import CausewayStore
 from langgraph.store.base import BaseStore, GetOp, Op, PutOp, SearchOp
@@ -67,15 +66,3 @@ async def test_two_sites(name: str) -> None:
         ].value != {"food": "bread"}:
             assert time.monotonic() < end, items
         assert first and items["likes"].created_at == first.created_at < items["likes"].updated_at
-
-
-def test_namespace_without_ttl_is_opened_as_lasting(name: str) -> None:
-    """So a node's session_ttl does not end it. The first commit has as many items as a batch takes."""
-    client = Client(EDGES[0])
-    CausewayStore(client).batch([PutOp((name, "lasting"), str(key), {"n": key}) for key in range(40)])
-    CausewayStore(client, ttl="2h").put((name, "brief"), "k", {"n": 1})
-    for namespace, lasts in {"lasting": True, "brief": False}.items():
-        session = f"{EDGES[0]}/v1/spaces/default/sessions/lgs:{name}.{namespace}"
-        changes = httpx2.get(f"{session}/changes").raise_for_status().json()["changes"]
-        assert any(change["type"] == "expiry" for change in changes) == lasts
-        assert (httpx2.get(session).raise_for_status().json()["expires_at"] is None) == lasts

@@ -83,7 +83,7 @@ class Runs:
         calls, (items, _) = (yield from self.home.locate()), (yield from self.read())
         whole = result.to_state().to_json(context_serializer=lambda _: {})
         whole["context"]["context"] = {}  # the program's own context may hold secrets
-        whole[HAD_CONTEXT] = result.context_wrapper.context is not None
+        whole[HAD_CONTEXT] = result.context_wrapper.context not in (None, {})  # a resumed run without one has {}
         ids = [_call_of(item) for item in result.interruptions]
         run = json.dumps({"calls": ids, "within": within, "state": with_references(whole, items)})
         # The session may have the calls of other paused runs, whose messages hold those runs.
