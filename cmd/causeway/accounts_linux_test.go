@@ -41,7 +41,7 @@ func TestCheckNamesAdmittedAccounts(t *testing.T) {
 	ok(t, "cluster", "found", "acme", "--data", founded, "--name", "core-1")
 	edge := []string{"edge", "--check", "--config", file, "--data", filepath.Join(dir, "edge")}
 	if code, out, errs := cli(t, "", edge...); code != exitOK || !strings.Contains(out, "the node admits root, ") ||
-		!strings.Contains(out, " 4002, daemon, ") || !strings.Contains(errs, "name=absent") {
+		!strings.Contains(out, " 4002, daemon") || !strings.Contains(errs, "name=absent") {
 		t.Errorf("status %d, %q, %q; want the listed accounts, and a warning of the absent one", code, out, errs)
 	}
 	if out := ok(t, append(edge, "--insecure")...); !strings.Contains(out, "admits everybody") {

@@ -131,8 +131,9 @@ func TestTypeScriptDeclarations(t *testing.T) {
 	dir, args := t.TempDir(), tscArgs(t)
 	writeFile(t, filepath.Join(dir, "package.json"), []byte(`{"type": "module"}`))
 	// Shim for 0.8.0: its outcomes have three states. The upgrade notes tell programs that read the state to expect three more.
-	const states = `"ran" | "refused" | "dropped"`
-	released := strings.NewReplacer(states+";", states+` | "unknown" | "handed" | "expired";`, `Outcome["state"]`, states).
+	// They also tell programs that read conflicts to expect the kind "label".
+	const states, kinds = `"ran" | "refused" | "dropped"`, `kind: "context" | "state"`
+	released := strings.NewReplacer(states+";", states+` | "unknown" | "handed" | "expired";`, `Outcome["state"]`, states, kinds, kinds+` | "label"`).
 		Replace(string(Last.git(t, "show", Last.Commit+":client/js/causeway.d.ts")))
 	for name, text := range map[string][]byte{
 		"causeway.d.ts":   []byte(released),

@@ -17,7 +17,7 @@ async function post(node, path, body, headers = {}) {
 
 /** Appends a message, and returns the texts of the copy when the follower has got that message. */
 async function say(node, message, content) {
-  await post(node, "messages", { id: message, role: "user", content }, { "Idempotency-Key": message });
+  await post(node, "messages", { id: message, role: "user", content }, { "Idempotency-Key": content }); // an id may come again with a new key
   for (;;) {
     const { change } = (await events.next()).value;
     assert.notEqual(change?.type, "repeat");
