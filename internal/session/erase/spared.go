@@ -75,9 +75,8 @@ func hasTurnSparedByDate(r session.Reader, space, id string, requests []session.
 		return false, nil
 	}
 	src := &session.Source{Reader: r, Space: space, Session: id, Head: m}
-	p := pass{src: src, requests: slices.Clone(requests), departure: &session.Departure{}}
-	p.back = map[string]uint64{}
-	p.hers = func(tag string) bool { return slices.Contains(tags, tag) }
+	p := pass{src: src, requests: slices.Clone(requests), departure: &session.Departure{}, back: map[string]uint64{},
+		hers: func(tag string) bool { return slices.Contains(tags, tag) }}
 	for i := range p.requests { // no date spares a turn from a request whose own time is not trusted
 		p.requests[i].Body.At.Trust = clocksync.Unsynced
 	}
