@@ -81,6 +81,9 @@ func (c role) DeciderOf(ask protocol.ClaimAsk) (edge string) {
 		c.log.Warn("the owner of a space is not known", slog.String("space", ask.Space), slog.Any("error", err))
 	}
 	edge = s.DeciderOf(ask)
+	if edge != "" && edge == ask.Author && c.reports.HasNoCopy(edge, ask.Space) { // its visit has ended
+		return ""
+	}
 	deciders(c).readTrust(func(b *trust.Ledger) {
 		if b.Barred(edge, ask.Space) {
 			edge = ""

@@ -34,6 +34,7 @@ type deliverer struct {
 	onWord      func(node string)                     // an attached node has spoken
 	onWant      func(context.Context, protocol.Want)  // another core node lacks something
 	onDoubt     func()                                // the streams hid frames, or were made again
+	looks       chan func()                           // run on the loop's goroutine; closed by nobody
 	doubt       lifecycle.Bell                        // has a value when the stream hid frames; closed by nobody
 	onOverruled func(protocol.FeedSeq)                // see [streams.StreamHost]
 	dropping    sync.Map                              // names of the nodes whose attachments are to end
@@ -55,7 +56,7 @@ func newDelivery(n *node.Node, b *bus.Bus, cfg protocol.CoreConfig, log *slog.Lo
 	*deliverer, error,
 ) {
 	d := &deliverer{
-		node: n, bus: b, log: log, progress: n.Watch(), ready: ready,
+		looks: make(chan func()), node: n, bus: b, log: log, progress: n.Watch(), ready: ready,
 		inputs: make(chan protocol.CoreInput, delivery.MaxDeliveryInputs), onFact: func(protocol.Fact) {}, started: time.Now(),
 		onWant: func(context.Context, protocol.Want) {}, onDoubt: func() {}, doubt: lifecycle.NewBell(),
 		timer: time.NewTimer(time.Hour), drops: lifecycle.NewBell(), onAttach: func(protocol.Attach, bool) {}, onWord: func(string) {},
@@ -151,6 +152,8 @@ func (d *deliverer) Run(ctx context.Context) error {
 			d.loop.Wake()
 		case <-looks:
 			d.owed.Store(new(d.loop.Owed()))
+		case look := <-d.looks:
+			look()
 		case <-d.drops:
 			for name := range d.dropping.Range {
 				d.dropping.Delete(name)

@@ -15,7 +15,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/cluster/membership"
 	"github.com/causeway-sync/causeway/internal/front"
 	"github.com/causeway-sync/causeway/internal/modelserver"
-	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/node/admission"
 	"github.com/causeway-sync/causeway/internal/node/clock"
 	"github.com/causeway-sync/causeway/internal/node/compaction"
@@ -63,13 +62,14 @@ type Config struct {
 	// cannot be reached, and those that reach it carry the others' ops there. It takes
 	// Site, and each start of the edge takes a new origin: see docs/operate/edges.md.
 	Neighbours bool `yaml:"neighbours" help:"sync directly with the other edges of the site while the core is unreachable"`
-	// Spaces that this edge carries; "default" always, "*" for every space.
-	Spaces []string `yaml:"spaces" arg:"SPACE,..." help:"spaces that the edge keeps a copy of; * means all"`
+	// Spaces that this edge carries; "default" always, "*" for every space. The spaces of a prefix, such as
+	// "driver-*", are fetched only when a client asks for them.
+	Spaces []string `yaml:"spaces" arg:"SPACE,..." help:"spaces that the edge keeps a copy of; * means all, and PREFIX* fetches a space when it is asked for"`
 	// GuestIdle is how long the edge carries a space that is not among Spaces after
 	// somebody used it here last. It is fetched when a client first asks for it, and
-	// followed meanwhile: longer means less waiting for clients that come back, and
-	// more traffic. Zero: other spaces are refused.
-	GuestIdle config.Duration `yaml:"guest_idle" help:"how long to keep syncing an unlisted space after its last use at this edge; 0 refuses unlisted spaces"`
+	// followed meanwhile. Then the edge deletes its copy. The default lasts a shift, so that a
+	// person who pauses and then loses the link still has her space. Zero: other spaces are refused.
+	GuestIdle config.Duration `yaml:"guest_idle" help:"how long after its last use an unlisted space stays at this edge, which then deletes its copy; 0 refuses unlisted spaces"`
 	// History is how long the edge keeps the contents of messages in a session that is neither
 	// written to nor fetched. Older ones are fetched from the core when somebody reads them.
 	// Zero: the edge keeps everything.
@@ -159,7 +159,7 @@ func DefaultConfig() Config {
 	return Config{
 		Node: "edge-1", ClusterName: "causeway", Data: "data/edge-1",
 		API: "127.0.0.1:7101", Core: []string{"nats://127.0.0.1:7201"}, Spaces: []string{"default"}, Search: searcher.On,
-		GuestIdle: config.Duration(10 * time.Minute),
+		GuestIdle: config.Duration(12 * time.Hour),
 		Compress:  "auto", LinkTimeout: config.Duration(15 * time.Second), CoreTimeout: config.Duration(2 * time.Second), Reserve: 64 << 20,
 		Durability: []string{}, AllowOrigins: []string{}, Hosts: []string{}, Tokens: authn.DefaultConfig(), Redis: front.DefaultRedisConfig(), Limits: admission.DefaultLimitsConfig(),
 		Clock: clock.DefaultConfig(), Log: "info", Sync: syncconfig.Default(), Privacy: compaction.DefaultConfig(),
@@ -209,7 +209,9 @@ func (c Config) Validate() error {
 	if c.GuestIdle != 0 {
 		errs = append(errs, config.CheckRange("guest_idle", time.Duration(c.GuestIdle), time.Second, 30*24*time.Hour))
 	}
-	if c.Settings != "" {
+	if session.IsSpacePrefix(c.Settings) {
+		errs = append(errs, &config.FieldError{Path: "settings", Got: c.Settings, Rule: "the name of a space"})
+	} else if c.Settings != "" {
 		errs = append(errs, CheckSpaces([]string{c.Settings}))
 	}
 	if c.ModelSettings != "" && !session.ValidName(c.ModelSettings) {
@@ -246,9 +248,9 @@ func (c Config) gossip() gossip.Config {
 func CheckSpaces(spaces []string) error {
 	var errs []error
 	for i, s := range spaces {
-		if s != node.AllSpaces && !session.ValidName(s) {
+		if !session.ValidSpacePattern(s) {
 			errs = append(errs, &config.FieldError{Path: fmt.Sprintf("spaces[%d]", i), Got: fmt.Sprintf("%q", s),
-				Rule: `"*", or letters, digits and ._~:- beginning with a letter or digit, at most 128`})
+				Rule: `"*", or letters, digits and ._~:- beginning with a letter or digit, at most 128, perhaps with "*" behind them`})
 		}
 	}
 	return errors.Join(errs...)

@@ -225,7 +225,7 @@ func (l *coreLink) regionInUse() string {
 // carried gives the spaces that the configuration has the edge carry, sorted, and whether it
 // carries all. Default is among them, unless the edge has a certificate that does not name it.
 func (l *coreLink) carried() (names []string, everything bool) {
-	names = slices.DeleteFunc(slices.Clone(l.cfg.Spaces), func(s string) bool { return s == node.AllSpaces })
+	names = slices.DeleteFunc(slices.Clone(l.cfg.Spaces), func(s string) bool { return !session.ValidName(s) })
 	if l.identity == nil || l.identity.own.Who.Reads("default") {
 		names = append(names, "default")
 	}
@@ -282,7 +282,9 @@ func (l *coreLink) opSubjects() (subjects []string) {
 		return []string{protocol.OpAskSubject}
 	}
 	for _, g := range l.identity.own.Rights().Spaces {
-		subjects = append(subjects, trust.OpAskSubject(g.Space))
+		if !g.IsPrefix() {
+			subjects = append(subjects, trust.OpAskSubject(g.Space))
+		}
 	}
 	return subjects
 }

@@ -215,7 +215,7 @@ func (id *identity) certified(certificate, issuer []byte) error {
 		id.log.Warn("other nodes cannot ask for ops", slog.Any("error", err))
 	}
 	for _, g := range who.Spaces {
-		if id.follows && !before.Reads(g.Space) && !slices.Contains(id.cfg.Spaces, g.Space) {
+		if id.follows && !g.IsPrefix() && (!before.Reads(g.Space) || before.ReadsByPrefix(g.Space)) && !slices.Contains(id.cfg.Spaces, g.Space) {
 			id.carry(g.Space)
 		}
 	}

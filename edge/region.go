@@ -77,7 +77,7 @@ func (r *regions) named() []string {
 	if !who.Everything() {
 		return who.Named()
 	}
-	return slices.DeleteFunc(slices.Concat(who.Named(), r.id.cfg.Spaces), func(s string) bool { return s == trust.Every })
+	return slices.DeleteFunc(slices.Concat(who.Named(), r.id.cfg.Spaces), func(s string) bool { return !session.ValidName(s) })
 }
 
 func (r *regions) usual() string {

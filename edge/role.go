@@ -35,7 +35,12 @@ func (l *coreLink) Request(ctx context.Context, subject string, data []byte) ([]
 	return l.conn.Request(ctx, subject, data)
 }
 
-func (l *coreLink) Signals() service.Wire { return l.signals }
+func (l *coreLink) Signals() service.Wire {
+	if l.identity == nil {
+		return l.signals
+	}
+	return certifiedWire{l.signals, l.identity.own.Rights}
+}
 
 func (l *coreLink) FileLinks() filekeeper.Links {
 	links := filekeeper.Links{Way: new(l.fileWay()), Cores: l.attachedCores}

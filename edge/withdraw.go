@@ -132,7 +132,11 @@ func (id *identity) acceptOffer(ctx context.Context) error {
 	if o == nil || id.link.attachedTo() == "" {
 		return nil
 	}
-	for _, space := range o.loses {
+	spaces, err := id.node.CopiesOf(o.loses)
+	if err != nil {
+		return err
+	}
+	for _, space := range spaces {
 		if sent, err := id.node.SpaceSent(ctx, space); err != nil || !sent {
 			return err
 		}
@@ -164,7 +168,11 @@ func (id *identity) deleteGivenUp(ctx context.Context) error {
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	for _, space := range id.givenUp() {
+	spaces, err := id.node.CopiesOf(id.givenUp())
+	if err != nil {
+		return err
+	}
+	for _, space := range slices.DeleteFunc(spaces, id.own.Rights().Reads) { // a space of a withdrawn prefix may be granted by name
 		if found, err := id.node.DeleteCopy(ctx, space); err != nil {
 			return err
 		} else if found {

@@ -25,7 +25,7 @@ type ClaimAsk struct {
 	After   string // the clearing since which the key stands for another call; may be empty
 	Kind    AskKind
 	Author  string // the edge that decides the call because it wrote it; empty if none does, and in a takeover
-	Heads   string // with [AskGiveUp]: the last op of each feed of the asker in the space, with commas between them
+	Heads   string // with [AskGiveUp] and [AskEndVisit]: the last op of each feed of the asker in the space, with commas between them
 	Remind  string // set by the home of the space: another region is only to pass the question on to this edge
 
 	Written  uint64   // with Author: the time of the call's op
@@ -50,6 +50,8 @@ const (
 	// AskHandOver is an operator's. The core takes over all that the edge Author decides in the space, and the edge Keeper
 	// is to own the space. Both may be empty.
 	AskHandOver AskKind = 6
+	// AskEndVisit says that the asker no longer decides the calls that it wrote in the space before Written.
+	AskEndVisit AskKind = 7
 )
 
 // Standing is what an edge's own store says of a space that it asks about. Numbers are on the wire and never change meaning.
@@ -122,7 +124,7 @@ func checkClaimAsk(m ClaimAsk) error {
 	return cmp.Or(checkLockAsk(m), name(m.Node, "node"), name(m.Space, "space"), name(m.Session, "session"),
 		need(m.Key != "" && m.By != "", "key or by"), plainText(m.Key, session.MaxToolBytes, "key"),
 		plainText(m.By, session.MaxActorBytes, "by"), plainText(m.Over, maxDotBytes, "over"), need(m.At <= maxMillis, "at"),
-		need(m.Kind <= AskHandOver, "kind"), plainText(m.Author, maxDotBytes, "author"), plainText(m.Remind, maxDotBytes, "remind"),
+		need(m.Kind <= AskEndVisit, "kind"), plainText(m.Author, maxDotBytes, "author"), plainText(m.Remind, maxDotBytes, "remind"),
 		most(len(m.Heads), MaxHeadsBytes, "heads"), need(validHeads(m.Heads), "heads"), need(m.Written <= maxMillis, "written"),
 		need(m.Standing <= StandingHolds, "standing"), plainText(m.Keeper, maxDotBytes, "keeper"))
 }

@@ -210,11 +210,17 @@ func (e *erasing) ask(ctx context.Context, path string, answer any) error {
 }
 
 func (e *erasing) inSpace(ctx context.Context, space string) error {
-	var done service.ErasedInSpace
+	var done struct {
+		service.ErasedInSpace
+		OtherSpaces []string `json:"other_spaces"`
+	}
 	if err := e.ask(ctx, client.Path(space, "", "/erasures"), &done); err != nil {
 		return err
 	}
-	err := e.show(&done)
+	err := e.show(&done.ErasedInSpace)
+	if len(done.OtherSpaces) > 0 {
+		fmt.Fprintf(e.std.err, "These spaces still have the label: %s\n", plain(strings.Join(done.OtherSpaces, ", ")))
+	}
 	if !e.asJSON {
 		fmt.Fprintf(e.std.err, "The count is that of this node. The request goes to all nodes of %s, and covers sessions that arrive later\n", space)
 	}

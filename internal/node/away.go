@@ -62,3 +62,11 @@ func (a *awayNodes) sitesOf(spaces []string) (away []service.AwaySite) {
 	}
 	return away
 }
+
+// Sites implements [service.SiteLister].
+func (a *awayNodes) Sites(ctx context.Context, space string, version vclock.Vector) ([]service.SiteCopy, error) {
+	if core, isCore := a.role.(CoreRole); isCore {
+		return core.Sites(ctx, space, version)
+	}
+	return nil, nil
+}

@@ -33,35 +33,38 @@ type changeFeeds struct {
 }
 
 // ChangedSpaces implements [service.Service].
-func (f *changeFeeds) ChangedSpaces(ctx context.Context, cursor string, wait time.Duration) (service.ChangedSpaces, error) {
-	if isLinkedEdge(f.role) {
+func (f *changeFeeds) ChangedSpaces(ctx context.Context, pattern, cursor string, wait time.Duration) (service.ChangedSpaces, error) {
+	if pattern == "" && isLinkedEdge(f.role) {
 		return service.ChangedSpaces{}, errFeedAtEdge
+	}
+	skips := func(space string) bool {
+		return pattern != "" && !session.MatchesSpace(pattern, space) || f.skipsSpace(space)
 	}
 	found := service.ChangedSpaces{At: time.Now().UTC(), Elsewhere: f.role.Regions().Unserved()}
 	process := fmt.Sprintf("%s.%d.", f.node.Origin(), f.started.UnixNano())
 	digits, ours := strings.CutPrefix(cursor, process)
 	count, err := strconv.ParseUint(digits, 10, 64)
 	if ours && err == nil {
-		found.Spaces, count = f.awaitChangedSpaces(ctx, count, wait)
+		found.Spaces, count = f.awaitChangedSpaces(ctx, skips, count, wait)
 	} else {
 		_, count = f.hub.ChangedAfter(0) // first, so that the next call has a space that comes during this one
 		if found.Spaces, err = f.node.Spaces(ctx); err != nil {
 			return service.ChangedSpaces{}, err
 		}
-		found.Spaces = slices.DeleteFunc(found.Spaces, f.skipsSpace)
+		found.Spaces = slices.DeleteFunc(found.Spaces, skips)
 	}
 	found.Next = process + strconv.FormatUint(count, 10)
 	return found, nil
 }
 
-func (f *changeFeeds) awaitChangedSpaces(ctx context.Context, count uint64, wait time.Duration) (spaces []string, next uint64) {
+func (f *changeFeeds) awaitChangedSpaces(ctx context.Context, skips func(string) bool, count uint64, wait time.Duration) (spaces []string, next uint64) {
 	woken := lifecycle.NewBell()
 	defer f.hub.Watch("", "", woken.Ring)()
 	ctx, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
 	for {
 		spaces, count = f.hub.ChangedAfter(count)
-		spaces = slices.DeleteFunc(spaces, f.skipsSpace)
+		spaces = slices.DeleteFunc(spaces, skips)
 		if len(spaces) > 0 {
 			return spaces, count
 		}

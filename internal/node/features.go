@@ -9,6 +9,7 @@ func (n *Node) connectFeatures() {
 	n.expiredKeys = expiredKeys{reads: reads, clockDispute: n.ClockDispute}
 	n.vouchers = voucherKeeper{reads: reads, acks: n.acks, files: n.files, signers: n.cfg.VoucherSigners, node: n}
 	n.awayNodes = awayNodes{role: n.role, coreIsAway: func() bool { return n.uplink.isDetached() }}
+	n.visitEnds, n.memoryKeeper = visitEnds{node: n}, memoryKeeper{node: n}
 	n.spaceDeciders = spaceDeciders{name: n.cfg.Name, owned: n.ownership, ask: n.askClaim}
 	n.changeFeeds = changeFeeds{role: n.role, reads: reads, hub: &n.hub, started: n.started, node: n}
 	n.labelSearch = labelSearch{role: n.role, reads: reads, node: n}

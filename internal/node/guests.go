@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/refusal"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/uplink"
 )
@@ -62,7 +63,7 @@ func (n *Node) visit(ctx context.Context, space, id string) (seen time.Time, lea
 	var at uint64
 	var gone func()
 	s.call(func(u *uplink.Uplink) {
-		gone = u.Availability.Await(uplink.Request{Space: space, Session: id, Guest: guest, Serve: func(seen uint64, err error) {
+		gone = u.Availability.Await(uplink.Request{Space: space, Session: id, Guest: guest, Passive: service.IsPassive(ctx), Serve: func(seen uint64, err error) {
 			at = seen
 			served <- err
 		}})

@@ -52,12 +52,13 @@ func newOwnership(n *Node) *ownership {
 }
 
 // decidesCalls reports whether the calls that the node writes in a space are its own to decide: it is an edge that knows
-// that it does not reach its core, or the space is its own. A wrong guess makes a claim wait, but grants nothing twice.
+// that it does not reach its core, the space is its own, or the space is under a prefix, whose person takes her calls into the next tunnel.
+// A wrong guess makes a claim wait, but grants nothing twice.
 func (o *ownership) decidesCalls(space string) bool {
 	if !isLinkedEdge(o.node.role) {
 		return false
 	}
-	if !o.attached.Load() || o.node.breaker.Open() {
+	if !o.attached.Load() || o.node.breaker.Open() || o.node.underPrefix(space) {
 		return true
 	}
 	if settled := o.lastSettled(space); settled != arbiter.Unanswered {

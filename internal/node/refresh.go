@@ -13,7 +13,8 @@ import (
 	"github.com/causeway-sync/causeway/protocol/replica"
 )
 
-// refreshGuests brings the copies of released spaces up to date until ctx ends, so that erasures reach them in time. A copy
+// refreshGuests brings the copies that the edge no longer carries up to date until ctx ends, so that erasures reach them in time. Such
+// a copy is that of a formerly listed space, or that of an ended visit which the core has not confirmed. A copy
 // is due after a quarter of [Config.EraseWithin], and is found within another eighth.
 func (n *Node) refreshGuests(ctx context.Context) error {
 	if n.guests == nil {
@@ -46,6 +47,9 @@ func (n *Node) staleCopies(age time.Duration) (stale []guests.GuestRecord, err e
 		for _, space := range spaces {
 			if !n.isGuest(space) || !n.role.Regions().Reaches(space) {
 				continue
+			}
+			if n.underPrefix(space) { // a restored store has no records of visits
+				n.guests.call(func(u *uplink.Uplink) { u.Guests.EndUnlessCarried(space) })
 			}
 			seen, bad, err := guests.GuestSeen(r, space)
 			if damage = cmp.Or(damage, bad); err != nil {

@@ -68,6 +68,8 @@ type CoreRole interface {
 	EdgesAwaited(space string, since time.Time) ([]string, error)
 	// EdgesSettled reports whether the edges of a space have applied an op, and have sent what they had written by then.
 	EdgesSettled(space string, op vclock.Dot) bool
+	// Sites says for each edge of a space whether it has the ops of a version.
+	Sites(ctx context.Context, space string, version vclock.Vector) ([]service.SiteCopy, error)
 	// DeciderOf returns the edge without which the core cannot decide a claim, by the last statement about its space, or "".
 	DeciderOf(protocol.ClaimAsk) string
 	// PeerHeard reports whether another core node of the region has said if the cluster is upgraded, or there is none.

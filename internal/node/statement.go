@@ -53,7 +53,7 @@ func marksOf(r session.Reader, space string) (erasure.Marks, error) {
 // Statement returns the encoded [erasure.Statement] of an edge, given what [Node.FinishedErasures] has returned.
 func (n *Node) Statement(finished map[string]erasure.Marks) ([]byte, error) {
 	s := erasure.Statement{Spaces: map[string]erasure.Marks{}, All: slices.Contains(n.cfg.Spaces, AllSpaces)}
-	spaces := slices.DeleteFunc(slices.Clone(n.cfg.Spaces), func(space string) bool { return space == AllSpaces })
+	spaces := slices.DeleteFunc(slices.Clone(n.cfg.Spaces), func(space string) bool { return !session.ValidName(space) })
 	if n.hasDefault && n.role.Regions().Serves("default") == nil {
 		spaces = append(spaces, "default")
 	}
@@ -67,7 +67,11 @@ func (n *Node) Statement(finished map[string]erasure.Marks) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	for _, space := range spaces {
+	deleted, err := n.store.StillOnDisk() // last: a space is stored, then marked, and then leaves a note
+	if err != nil {
+		return nil, err
+	}
+	for _, space := range append(spaces, deleted...) {
 		if !n.role.Regions().Reaches(space) {
 			s.Unnamed = true
 		} else if !s.All || finished[space] != nil {

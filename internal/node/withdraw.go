@@ -38,7 +38,7 @@ func (c *closedSpaces) leave(space string) {
 func (c *closedSpaces) has(space string) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return slices.Contains(c.names, space)
+	return slices.ContainsFunc(c.names, func(pattern string) bool { return session.MatchesSpace(pattern, space) })
 }
 
 func (c *closedSpaces) busy(space string) bool {

@@ -110,12 +110,16 @@ func (g *Guard) Spaces(ctx context.Context) ([]string, error) {
 	return slices.DeleteFunc(names, func(name string) bool { return Permit(who, Enter{token.Read, name}) != nil }), err
 }
 
-// ChangedSpaces is [Service.ChangedSpaces] for a feed of all spaces, without the spaces that the client may not read whole.
-func (g *Guard) ChangedSpaces(ctx context.Context, cursor string, wait time.Duration) (ChangedSpaces, error) {
-	if err := Check(ctx, Enter{token.Write, changefeed.Space}); err != nil {
+// ChangedSpaces is [Service.ChangedSpaces] without the spaces that the client may not read whole.
+func (g *Guard) ChangedSpaces(ctx context.Context, pattern, cursor string, wait time.Duration) (ChangedSpaces, error) {
+	var needed Action = Enter{token.Write, changefeed.Space}
+	if pattern != "" { // only a scope with this prefix, or a shorter one, matches the pattern itself
+		needed = Read{Space: pattern}
+	}
+	if err := Check(ctx, needed); err != nil {
 		return ChangedSpaces{}, err
 	}
-	found, err := g.node.ChangedSpaces(ctx, cursor, wait)
+	found, err := g.node.ChangedSpaces(ctx, pattern, cursor, wait)
 	found.Spaces = slices.DeleteFunc(found.Spaces, func(name string) bool { return Check(ctx, Read{Space: name}) != nil })
 	return found, err
 }

@@ -79,6 +79,9 @@ func mayWriteOwn(who *token.Claims, space, name string, do session.Action) error
 	if prefix := rolloutPrefix(name); prefix != "" {
 		return mayKeepRollout(who, space, name, prefix, do)
 	}
+	if strings.HasPrefix(name, session.MemoryPrefix) {
+		return mayOwn(who, RightFor(do), space, name, session.MemoryPrefix)
+	}
 	if strings.HasPrefix(name, feedPrefix) && movesFeed(do) {
 		return mayOwn(who, RightFor(do), space, name, feedPrefix)
 	}

@@ -54,6 +54,13 @@ type (
 		Instructs bool // the request has instructions, which speak as the system
 		Dictates  bool // the request has tools or an output format, which can dictate what the assistant says
 	}
+	// Remember pins a message of a session for its person. [UseMemories] for that person follows in the commit.
+	Remember struct{ Space, Session string }
+	// UseMemories reads or changes the memories of a person.
+	UseMemories struct {
+		Right         token.Right
+		Space, Person string
+	}
 	// EraseSomeSpace needs the right to erase in at least one whole space. It reads nothing.
 	EraseSomeSpace struct{}
 	// ReadStatus reads the state of the node.
@@ -73,6 +80,8 @@ func (Publish) isAction()        {}
 func (SteerRollout) isAction()   {}
 func (JudgeRollout) isAction()   {}
 func (Ask) isAction()            {}
+func (Remember) isAction()       {}
+func (UseMemories) isAction()    {}
 func (EraseSomeSpace) isAction() {}
 func (ReadStatus) isAction()     {}
 func (Administer) isAction()     {}
@@ -136,6 +145,10 @@ func inScope(who *token.Claims, action Action) error {
 		return need(who, token.Write, a.Space, nameOf(a.Session))
 	case JudgeRollout:
 		return need(who, token.Read, a.Space, nameOf(a.Session))
+	case Remember:
+		return need(who, token.Write, a.Space, nameOf(a.Session))
+	case UseMemories:
+		return mayUseMemories(who, a.Right, a.Space, a.Person)
 	case Ask:
 		if who.Scope.MayAsk(a.Model) {
 			return nil
@@ -183,7 +196,9 @@ func withinRules(who *token.Claims, action Action) error {
 		return mayUseRollout(who, token.Read, a.Space, nameOf(a.Session))
 	case Ask:
 		return mayAsk(who, a)
-	case Enter, Reach, Read, Subscribe, EraseSomeSpace, ReadStatus, Administer:
+	case Remember: // it decides what the assistant knows
+		return maySay(who, modelapi.Assistant, "making a memory of any message, which no customer may do")
+	case Enter, Reach, Read, Subscribe, UseMemories, EraseSomeSpace, ReadStatus, Administer:
 	}
 	return nil
 }

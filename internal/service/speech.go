@@ -251,6 +251,7 @@ func Authorize(who *token.Claims, find FindMessage, cmds ...*session.Command) er
 // sign puts the client's names on a command. Only an unrestricted token imports records without an actor.
 func sign(who *token.Claims, cmd *session.Command) {
 	cmd.Actor, cmd.Subject = cmp.Or(cmd.Actor, who.Subject), who.Subject
+	cmd.Vouches = vouches(who, cmd.Space)
 	if unrestricted(who, cmd.Space) {
 		return
 	}

@@ -57,6 +57,7 @@ const (
 	fieldLasting        = 130
 	fieldAuthorDecides  = 131
 	fieldSalt           = 132
+	fieldVouches        = 133
 )
 
 // LastKind is the last kind of op that this release applies; see [merge.HasUnknown].
@@ -94,6 +95,7 @@ func (op *Op) lastFields(c *wire.Codec) {
 	c.Bit(fieldLasting, &op.Lasting)
 	c.Bit(fieldAuthorDecides, &op.AuthorDecides)
 	c.Hash(fieldSalt, op.Salt[:])
+	c.Bit(fieldVouches, &op.Vouches)
 }
 
 // Append appends the encoded op to b and returns the longer slice. Equal ops

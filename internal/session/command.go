@@ -34,6 +34,8 @@ type Command struct {
 	Retold bool
 	// Lasting is [Op].Lasting.
 	Lasting bool
+	// Vouches is [Op].Vouches for those of the command's ops that name a person.
+	Vouches bool
 	// Waited is zero unless the client has stated it.
 	Waited Waited
 	// Saw is what the client had seen at other nodes, or nil. The command's messages are listed behind it; see [Saw].
@@ -155,6 +157,7 @@ type Written struct {
 	Seal     Seal          // for EditText: of Version
 	Others   []text.Edit   // for EditText: the others' edits since its base, transformed to follow its own
 	Imported *Imported     // for Import
+	Beside   []string      // further sessions that the command has changed, because they have memories of its messages
 }
 
 // IdempotencyKeys are the forms of the command's idempotency key.

@@ -35,6 +35,9 @@ type Op struct {
 	// AuthorDecides says that the op has tool calls, and that the edge which wrote it decides who runs them. Otherwise the core does.
 	AuthorDecides bool
 
+	// Vouches says that the op has labels, and that its token may use the memories of everybody in the space. See memory.go.
+	Vouches bool
+
 	// Checkpoint, unless it is zero, names a checkpoint that the author had seen all of. Deps then leaves out origins that have not
 	// written since, and that the op does not need; see build/narrow.go.
 	Checkpoint CheckpointID

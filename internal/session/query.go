@@ -50,6 +50,8 @@ type Query struct {
 	// KeepQuestion, with Tokens, keeps the user's messages that begin the last turn whole, even if they do not fit. If some of
 	// them are unsaved, only those are the question.
 	KeepQuestion bool
+	// Memories, with Model, is the text of a user's message that stands behind the leading system messages; see package memories.
+	Memories string
 	// Without, with Model, has the ids of users' messages that the page leaves out.
 	Without []string
 	// SkipAway, with Model, begins the page behind the messages that are only at the core, instead of fetching them.

@@ -12,6 +12,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session/author"
 	"github.com/causeway-sync/causeway/internal/session/build"
 	"github.com/causeway-sync/causeway/internal/session/contexts"
+	"github.com/causeway-sync/causeway/internal/session/memories"
 	"github.com/causeway-sync/causeway/internal/session/merge"
 	"github.com/causeway-sync/causeway/internal/session/texts"
 	"github.com/causeway-sync/causeway/protocol"
@@ -150,7 +151,7 @@ func (r *Replica) WriteWith(run author.Func, tx session.Tx, now Now, cmd session
 		return session.Written{}, err
 	}
 	a.encoded = r.buffer[:0]
-	written, err := run(tx, build.Env{
+	env := build.Env{
 		Next: func() vclock.Dot { return vclock.Dot{Origin: r.origin, Seq: a.head.Seq + 1} },
 		Stamp: func(after clocksync.Stamp) (clocksync.Stamp, error) {
 			return r.clock.After(after, now.Wall, now.Trust)
@@ -158,9 +159,15 @@ func (r *Replica) WriteWith(run author.Func, tx session.Tx, now Now, cmd session
 		Wall: now.Wall, Behind: now.Behind, Disputed: now.Disputed, Trusted: now.Vouched() != clocksync.Unsynced, DecidesCalls: now.DecidesCalls,
 		Salt: r.Salt, Emit: a.append,
 		Texts: &r.texts, Contexts: &r.sizes,
-	}, cmd)
+	}
+	written, err := run(tx, env, cmd)
 	if err != nil || written.Replayed {
 		return written, err
+	}
+	for _, id := range slices.Compact(a.remembered) {
+		if written.Beside, err = settleMemories(tx, env, &cmd, id, written.Beside); err != nil {
+			return written, err
+		}
 	}
 	for _, id := range a.erased { // no op of an erased session has to wait
 		if err := a.wake(id); err != nil {
@@ -171,6 +178,24 @@ func (r *Replica) WriteWith(run author.Func, tx session.Tx, now Now, cmd session
 		return written, err
 	}
 	return written, r.saveBound(tx)
+}
+
+// settleMemories makes the memories from a session follow the change that cmd has made there, also at an edge that is cut off. It
+// adds the sessions that it has changed to a list. A refusal must not fail cmd: the merge has left a note for the core's sweep.
+func settleMemories(tx session.Tx, env build.Env, cmd *session.Command, id string, changed []string) ([]string, error) {
+	cmds, err := memories.Settle(tx, cmd.Space, id, cmd.Actor)
+	if err != nil {
+		return nil, err
+	}
+	for _, next := range cmds {
+		_, err := author.Run(tx, env, next)
+		refused := errors.Is(err, ErrOvertakes) || errors.Is(err, session.ErrHistoryAway) || errors.Is(err, session.ErrSessionErased)
+		if err != nil && !refused {
+			return nil, fmt.Errorf("settle the memories in session %s: %w", next.Session, err)
+		}
+		changed = append(changed, next.Session)
+	}
+	return slices.Compact(changed), nil
 }
 
 func (r *Replica) saveBound(tx session.Tx) error {
@@ -263,6 +288,8 @@ type appender struct {
 	erased    []string // the sessions that our own ops have erased
 	conflicts int      // see [Ingested]
 
+	remembered []string // the sessions from which memories come, and that ops have changed
+
 	queues map[string][]waitQueue // by session; see queuesOf
 }
 
@@ -311,6 +338,9 @@ func (a *appender) append(op session.Op) error {
 	}
 	if done.Gone {
 		a.erased = append(a.erased, op.Session)
+	}
+	if done.Remembered {
+		a.remembered = append(a.remembered, op.Session)
 	}
 	return a.store(protocol.Entry{Bytes: b, Hash: protocol.HashOp(b)}, done.Slot)
 }

@@ -269,7 +269,7 @@ func TestOpenAPI(t *testing.T) {
 	for _, ops := range doc.Paths {
 		count += len(ops)
 	}
-	if want := 125; count != want {
+	if want := 129; count != want {
 		t.Errorf("%d operations are described, want %d", count, want)
 	}
 	page := f.must(t, "GET", "/docs", "").Body.String()

@@ -14,7 +14,7 @@ import (
 
 // routes are all calls, in the order of the API description.
 func (a *api) routes() []route.Route {
-	return slices.Concat(a.sessionRoutes(), a.messageRoutes(), a.approvalRoutes(), a.changeRoutes(), a.fileRoutes(), a.rolloutRoutes(),
+	return slices.Concat(a.sessionRoutes(), a.messageRoutes(), a.memoryRoutes(), a.approvalRoutes(), a.changeRoutes(), a.fileRoutes(), a.rolloutRoutes(),
 		a.erasureReportRoutes(), a.eraserRoutes(), a.exportRoutes(), a.spaceRoutes(), a.admin.Routes(), a.nodeRoutes())
 }
 
@@ -151,8 +151,8 @@ func (a *api) changeRoutes() []route.Route {
 			Summary: "Fetch a session before its user arrives",
 			Answer:  prefetchAnswer{}, Status: 202, Scope: access.ToRead, Serve: withTarget(a.prefetch)},
 		{Method: http.MethodGet, Path: route.SessionPath + "/status", Name: "session-status",
-			Summary: "Show what was written here in a session and is not at the core yet",
-			Answer:  service.SessionStatus{}, Status: 200, Scope: access.ToRead, Serve: withTarget(a.sessionStatus)},
+			Summary: "Show what of a session is not at the core yet; at a core node, show or wait until the edges have it",
+			Query:   []string{"version", "site", "wait"}, Answer: service.SessionStatus{}, Status: 200, Scope: access.ToRead, Serve: withTarget(a.sessionStatus)},
 		{Method: http.MethodGet, Path: route.SessionPath + "/late", Name: "late-writes",
 			Summary: "List the writes that arrived after their session was forgotten",
 			Query:   []string{"limit", "after", "missing"}, Answer: latePage{}, Status: 200, Scope: access.ToRead, Serve: withTarget(a.late)},
@@ -183,7 +183,10 @@ func (a *api) fileRoutes() []route.Route {
 func (a *api) spaceRoutes() []route.Route {
 	return []route.Route{
 		{Method: http.MethodGet, Path: "/v1/spaces", Name: "list-spaces", Summary: "List the spaces that this node carries",
-			Query: []string{"label", "erased", "changed", "wait"}, Answer: spacesPage{}, Status: 200, Scope: access.ToEnter, Serve: a.spaces},
+			Query: []string{"label", "erased", "changed", "matching", "wait"}, Answer: spacesPage{}, Status: 200, Scope: access.ToEnter, Serve: a.spaces},
+		{Method: http.MethodDelete, Path: route.SpacePath + "/visit", Name: "end-visit",
+			Summary: "End the visit of a space: the edge deletes its copy once the core has all of it; 202 until then",
+			Query:   []string{"wait"}, Answer: service.VisitState{}, Status: 200, Scope: access.ToWrite, Serve: withTarget(a.endVisit)},
 		{Method: http.MethodPost, Path: "/v1/search", Name: "find-spaces", Summary: "Find the spaces that have words in a message, a name or a label",
 			Body: spaceSearch{}, Answer: spaceMatches{}, Status: 200, Scope: access.ToEnter, Serve: a.findSpaces},
 		{Method: http.MethodGet, Path: "/v1/waiting", Name: "list-waiting", Summary: "List the sessions that wait for a person, in all spaces, the oldest first",

@@ -173,8 +173,8 @@ func (a *api) listChanges(w http.ResponseWriter, r *http.Request, space, id stri
 	return exchange.Reply(w, http.StatusOK, &page)
 }
 
-// listChangedSpaces tells a feed of all spaces where to read.
-func (a *api) listChangedSpaces(w http.ResponseWriter, r *http.Request, cursor string, wait time.Duration) error {
+// listChangedSpaces tells a feed of all spaces, or an agent for the spaces of a pattern, where to read.
+func (a *api) listChangedSpaces(w http.ResponseWriter, r *http.Request, pattern, cursor string, wait time.Duration) error {
 	leave, err := stream.Enter(w, r, a.hub)
 	if err != nil {
 		return err
@@ -183,7 +183,7 @@ func (a *api) listChangedSpaces(w http.ResponseWriter, r *http.Request, cursor s
 	if err := exchange.ExtendDeadlines(w, wait); err != nil {
 		return err
 	}
-	found, err := a.svc.ChangedSpaces(r.Context(), cursor, wait)
+	found, err := a.svc.ChangedSpaces(r.Context(), pattern, cursor, wait)
 	if err != nil {
 		return err
 	}

@@ -37,6 +37,12 @@ func (a *api) listForModel(w http.ResponseWriter, r *http.Request, space, id str
 // modelListing reads the model view, as a value for [exchange.Reply].
 func (a *api) modelListing(ctx context.Context, w http.ResponseWriter, space, id string, mq service.MessageQuery, brief bool) (any, error) {
 	mq.Allowance = a.allowance(w, viewCopies)
+	var err error
+	if mq.Before == "" { // an earlier page would repeat them
+		if mq.Memories, err = a.svc.MemoriesForModel(ctx, space, id, ""); err != nil {
+			return nil, err
+		}
+	}
 	p, err := a.svc.ModelView(ctx, space, id, mq)
 	if err != nil {
 		return nil, badPage(err)

@@ -15,7 +15,8 @@ import (
 const (
 	sharedMethods = "GET, HEAD, POST, PUT, PATCH, DELETE"
 	takenHeaders  = "Authorization, Content-Type, If-None-Match, Last-Event-ID, Traceparent, Tracestate, " +
-		parse.HeaderIfMatch + ", " + parse.HeaderKey + ", " + parse.HeaderDurability + ", " + headerPriority + ", " + parse.HeaderActor + ", " + parse.HeaderVersion + ", " +
+		parse.HeaderIfMatch + ", " + parse.HeaderKey + ", " + parse.HeaderDurability + ", " + headerPriority + ", " + headerVisit + ", " +
+		parse.HeaderActor + ", " + parse.HeaderVersion + ", " +
 		parse.HeaderAfter + ", " + parse.HeaderAge + ", " + tusTakenHeaders + ", Repr-Digest, Content-Digest, Range, " + openaiHeaders + ", " +
 		agentsHeaders
 	shownHeaders = "ETag, Location, Retry-After, X-Should-Retry, " + parse.HeaderVersion + ", " + parse.HeaderReplayed + ", " + parse.HeaderSeen + ", " + headerBehind + ", " +

@@ -58,7 +58,7 @@ func TestMisspeltParameters(t *testing.T) {
 	tried := 0
 	for call, known := range described(t, f) {
 		for _, name := range added {
-			if got := parse.MeantParam(name, known); got != "" {
+			if got := parse.MeantParam(name, known); got != "" && !slices.Contains(known, name) {
 				t.Errorf("%s: %s is taken for %s", call, name, got)
 			}
 		}

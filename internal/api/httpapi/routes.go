@@ -20,7 +20,7 @@ import (
 
 // stayAway are the calls that are about what is here, or that see to it themselves
 // that the space is fetched.
-var stayAway = []string{"digest-session", "digest-space", "repair-session", "release-session", "prefetch-session"}
+var stayAway = []string{"digest-session", "digest-space", "repair-session", "release-session", "prefetch-session", "end-visit"}
 
 // mount puts the routes on the mux and describes them.
 func (a *api) mount() {
@@ -70,6 +70,9 @@ func (a *api) serving(rt route.Route, count *metrics.Route) http.HandlerFunc {
 		r, err := a.auth.Authorize(r, rt.Scope)
 		if err == nil {
 			r, err = check(w, r)
+		}
+		if err == nil {
+			r, err = withVisitHeader(r)
 		}
 		defer exchange.OpenAccount(w, r, a.budget, access.ClientOf).Close()
 		if err == nil && rt.Write {

@@ -149,15 +149,6 @@ func (a *api) release(w http.ResponseWriter, r *http.Request, space, id string) 
 	return exchange.Reply(w, http.StatusOK, &done)
 }
 
-func (a *api) sessionStatus(w http.ResponseWriter, r *http.Request, space, id string) error {
-	s, err := a.svc.SessionStatus(r.Context(), space, id)
-	if err != nil {
-		return err
-	}
-	a.shorten(space, id, &s.Version)
-	return exchange.Reply(w, http.StatusOK, &s)
-}
-
 func (a *api) late(w http.ResponseWriter, r *http.Request, space, id string) error {
 	q := parse.NewQuery(r)
 	limit, after := q.Limit(), vclock.Dot{}
@@ -204,11 +195,15 @@ func (a *api) spaces(w http.ResponseWriter, r *http.Request) error {
 	if cursor != "" && lq.Label != "" {
 		q.Fail("changed", "no label beside it")
 	}
+	pattern := q.Values.Get("matching")
+	if pattern != "" && (cursor == "" || !session.ValidSpacePattern(pattern)) {
+		q.Fail("matching", `a pattern such as "driver-*", and changed beside it`)
+	}
 	if q.Err != nil {
 		return q.Err
 	}
 	if cursor != "" {
-		return a.listChangedSpaces(w, r, cursor, wait)
+		return a.listChangedSpaces(w, r, pattern, cursor, wait)
 	}
 	if lq.Label != "" {
 		return a.erasing(func(http.ResponseWriter, *http.Request) (any, error) { return a.eraser.FindLabel(r.Context(), lq) })(w, r)

@@ -2,11 +2,14 @@ package httpapi
 
 import (
 	"context"
+	"errors"
 	"net/http"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi/exchange"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/parse"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/problem"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/stream"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/completeness"
@@ -127,4 +130,74 @@ func (a *api) prefetch(w http.ResponseWriter, r *http.Request, space, id string)
 		return exchange.Reply(w, http.StatusOK, &prefetchAnswer{true})
 	}
 	return exchange.Reply(w, http.StatusAccepted, &prefetchAnswer{})
+}
+
+// headerVisit with the value "none" marks a request that neither begins nor renews the visit of its space.
+const headerVisit = "Causeway-Visit"
+
+func withVisitHeader(r *http.Request) (*http.Request, error) {
+	switch value := r.Header.Get(headerVisit); value {
+	case "":
+		return r, nil
+	case "none":
+		return r.WithContext(service.WithoutVisit(r.Context())), nil
+	default:
+		return r, problem.New("bad_header", "%s is %.40q, want none", headerVisit, value).At(headerVisit)
+	}
+}
+
+// endVisit ends the visit of a space, and waits for the deletion of the copy as long as the client asks.
+func (a *api) endVisit(w http.ResponseWriter, r *http.Request, space, _ string) error {
+	q := parse.NewQuery(r)
+	wait := q.Wait()
+	if q.Err != nil {
+		return q.Err
+	}
+	if err := a.svc.EndVisit(r.Context(), space); errors.Is(err, service.ErrNoVisit) {
+		return problem.New("not_found", "%v", err)
+	} else if err != nil {
+		return err
+	}
+	var state service.VisitState
+	err := a.poll(w, r, wait, func() (done bool, err error) {
+		state, err = a.svc.VisitState(r.Context(), space)
+		return state.Deleted, err
+	})
+	if err != nil {
+		return err
+	}
+	if !state.Deleted {
+		return exchange.Reply(w, http.StatusAccepted, &state)
+	}
+	return exchange.Reply(w, http.StatusOK, &state)
+}
+
+// pollEvery is the pause between two looks at a state that no commit announces.
+const pollEvery = 100 * time.Millisecond
+
+// poll calls look until it reports true or an error, or wait has passed. It calls look at least once.
+func (a *api) poll(w http.ResponseWriter, r *http.Request, wait time.Duration, look func() (bool, error)) error {
+	if done, err := look(); done || err != nil || wait <= 0 {
+		return err
+	}
+	leave, err := stream.Enter(w, r, a.hub)
+	if err != nil {
+		return err
+	}
+	defer leave()
+	if err := exchange.ExtendDeadlines(w, wait); err != nil {
+		return err
+	}
+	for end := time.After(wait); ; {
+		select {
+		case <-end:
+			return nil
+		case <-r.Context().Done():
+			return nil
+		case <-time.After(pollEvery):
+		}
+		if done, err := look(); done || err != nil {
+			return err
+		}
+	}
 }

@@ -50,6 +50,13 @@ type (
 		Message string `json:"message" jsonschema:"its id"`
 		Version string `json:"version" jsonschema:"for since of wait_for_message"`
 	}
+	rememberIn struct {
+		where
+		Words string `json:"words" jsonschema:"a few words copied exactly from the user's message; the whole message is kept"`
+	}
+	rememberOut struct {
+		Text string `json:"text" jsonschema:"what is remembered"`
+	}
 	contextOut struct {
 		Context map[string]any `json:"context"`
 		Version string         `json:"version"`
@@ -123,6 +130,8 @@ func (n *node) addTools(s *mcp.Server) {
 		Description: "Read the facts that are kept beside the messages of a conversation."}, n.readContext)
 	addTool(s, &mcp.Tool{Name: "update_context", Annotations: writes("Note what is known", true),
 		Description: "Write facts beside the messages of a conversation, such as a name or a preference."}, n.updateContext)
+	addTool(s, &mcp.Tool{Name: "remember_message", Annotations: writes("Remember what the user said", true),
+		Description: "Keep one of the user's messages for the user's later conversations, such as an allergy or a lasting preference."}, n.remember)
 	addTool(s, &mcp.Tool{Name: "store_file", Annotations: writes("Keep a file", true),
 		Description: "Keep a picture, a document or a long result of up to 10 MiB in a conversation, which names it then."}, n.store)
 	addTool(s, &mcp.Tool{Name: "read_file", Annotations: reads("Read a file"),
@@ -158,6 +167,12 @@ func (n *node) append(ctx context.Context, _ *mcp.CallToolRequest, in appendIn) 
 		return n.call(ctx, http.MethodPost, in.path("/messages"), nil, idempotencyKey(in.Key), message, &m)
 	})
 	return nil, appendOut{m.ID, m.Version}, err
+}
+
+func (n *node) remember(ctx context.Context, _ *mcp.CallToolRequest, in rememberIn) (*mcp.CallToolResult, rememberOut, error) {
+	var out rememberOut
+	err := n.call(ctx, http.MethodPost, in.path("/memories"), nil, "", map[string]string{"words": in.Words}, &out)
+	return nil, out, err
 }
 
 // idempotencyKey returns a text as it is if the header Idempotency-Key can carry it, and else its hash.

@@ -39,6 +39,7 @@ func (e *Endpoint) compact(c *Call) error {
 	if err != nil {
 		return err
 	}
+	t.view.memories = "" // a summary would keep a memory after its removal
 	history, _, err := e.history(c.ctx(), t, c.Allowance, modelapi.OpenAI, 0)
 	if err != nil {
 		return err

@@ -29,6 +29,7 @@ type view struct {
 	question []json.RawMessage // see [modelserver.Added]
 	without  []string          // the unanswered questions that are left out after a refusal
 	hasPins  bool              // unsaved has the pinned messages of the session
+	memories string            // see [session.Query].Memories
 
 	cutsInput bool // of the last read; see [session.ModelPage]
 	needed    int  // of the last read; see [modelserver.Request].Needed
@@ -84,6 +85,7 @@ func (e *Endpoint) history(ctx context.Context, t *turn, room *session.Allowance
 	q := session.Query{
 		Model: true, Repair: true, For: string(api), SystemInPlace: true, Before: t.view.before, Branch: t.view.branch,
 		Unsaved: &session.Append{Messages: t.view.unsaved}, KeepInstructions: true, Allowance: room, Without: t.view.without,
+		Memories: t.view.memories,
 	}
 	truncation := t.request.text("truncation")
 	if tokens > 0 {

@@ -142,6 +142,13 @@ func (e *Endpoint) recoverQuestionsOnce(ctx context.Context) error {
 
 // storePendingQuestion returns nil also if the session has the turn already, or takes no such question any more.
 func (e *Endpoint) storePendingQuestion(ctx context.Context, q *pendingQuestion) error {
+	if host := e.node.Host(); host != nil { // the visit of the space may have ended while the node was off
+		_, leave, err := host.Visit(ctx, q.Space, q.Session)
+		if err != nil {
+			return err
+		}
+		defer leave()
+	}
 	_, err := e.node.MessageByID(service.WithBrief(ctx), q.Space, q.Session, q.Closer)
 	if errors.Is(err, session.ErrNoMessage) {
 		commands := q.commands()

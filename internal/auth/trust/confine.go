@@ -17,6 +17,8 @@ func (i Identity) Listens(subject string) bool {
 	switch {
 	case strings.HasPrefix(subject, "cw.sig.") && len(parts) == 5:
 		return i.admitsToken(parts[3])
+	case strings.HasPrefix(subject, i.Relayed("cw.sig.")):
+		return i.Listens(strings.TrimPrefix(subject, i.Relayed("")))
 	case strings.HasPrefix(subject, protocol.OpAskSubject+"."):
 		return i.admitsToken(parts[2])
 	}

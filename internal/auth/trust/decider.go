@@ -6,6 +6,8 @@ import (
 	"encoding/json"
 	"slices"
 	"strconv"
+
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 const deciderRecord = "decider."
@@ -82,7 +84,7 @@ func (l *Ledger) Barred(name, space string) bool {
 // WritesByName reports whether an edge may write a space by its name, and not as one of all spaces.
 func (l *Ledger) WritesByName(name, space string) bool {
 	last, known := l.current(name)
-	return known && !l.isRevoked(last.Certificate) && slices.Contains(l.withLeaving(last).Spaces, Grant{Space: space, Write: true})
+	return known && session.ValidName(space) && !l.isRevoked(last.Certificate) && slices.Contains(l.withLeaving(last).Spaces, Grant{Space: space, Write: true})
 }
 
 // Writers returns up to two of the edges that may write a space by name. That is enough to tell whether one is the only one.

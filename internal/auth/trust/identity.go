@@ -22,9 +22,15 @@ var ErrInvalid = errors.New("invalid name or right")
 
 // Grant is the right to read a space, and perhaps to write it.
 type Grant struct {
-	Space string // or [Every]
+	Space string // a name, [Every], or a prefix such as "driver-*"
 	Write bool
 }
+
+// IsName reports whether the grant is for one space.
+func (g Grant) IsName() bool { return !strings.HasSuffix(g.Space, "*") }
+
+// IsPrefix reports whether the grant is for the spaces with a prefix.
+func (g Grant) IsPrefix() bool { return session.IsSpacePrefix(g.Space) }
 
 // String gives the form that [ParseGrants] reads.
 func (g Grant) String() string {
@@ -57,14 +63,20 @@ func (i Identity) Writes(space string) bool { return i.may(space, true) }
 
 func (i Identity) may(space string, write bool) bool {
 	return i.Role == peers.Core || i.admitted(space) && slices.ContainsFunc(i.Spaces, func(g Grant) bool {
-		return (g.Space == space || g.Space == Every) && (g.Write || !write)
+		return session.MatchesSpace(g.Space, space) && (g.Write || !write)
 	})
+}
+
+// ReadsByPrefix reports whether only a prefix gives the edge its right to a space.
+func (i Identity) ReadsByPrefix(space string) bool {
+	direct := func(g Grant) bool { return g.Space == space || g.Space == Every }
+	return i.Role != peers.Core && i.Reads(space) && !slices.ContainsFunc(i.Spaces, direct)
 }
 
 // Everything reports whether the node may read all spaces.
 func (i Identity) Everything() bool { return i.may(Every, false) }
 
-// ParseGrants reads a list of spaces with commas: "store-42,customers-eu:read". The same
+// ParseGrants reads a list of spaces with commas: "store-42,customers-eu:read,driver-*". The same
 // space twice, more than [MaxSpaces] and names that are no spaces are [ErrInvalid].
 func ParseGrants(text string) ([]Grant, error) {
 	var grants []Grant
@@ -94,8 +106,8 @@ func sorted(grants []Grant) ([]Grant, error) {
 	slices.SortFunc(grants, func(a, b Grant) int { return strings.Compare(a.Space, b.Space) })
 	for i, g := range grants {
 		switch {
-		case g.Space != Every && !session.ValidName(g.Space):
-			return nil, fmt.Errorf("space %.80q: %w", g.Space, ErrInvalid)
+		case !session.ValidSpacePattern(g.Space):
+			return nil, fmt.Errorf(`space %.80q: want a name, a prefix such as "driver-*", or "*": %w`, g.Space, ErrInvalid)
 		case i > 0 && grants[i-1].Space == g.Space:
 			return nil, fmt.Errorf("space %s is named twice: %w", g.Space, ErrInvalid)
 		}

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/causeway-sync/causeway/internal/region"
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/protocol/peers"
 )
 
@@ -72,23 +73,23 @@ func (i Identity) Outdated(placed *region.Map) bool {
 	}
 	now := i.In(placed, i.at)
 	return slices.ContainsFunc(i.Spaces, func(g Grant) bool {
-		return i.admitted(g.Space) != now.admitted(g.Space) || g.Space == Every
+		return i.admitted(g.Space) != now.admitted(g.Space) || !g.IsName()
 	})
 }
 
-// Named lists the spaces that the certificate names, without [Every].
+// Named lists the spaces that the certificate names, without [Every] and prefixes.
 func (i Identity) Named() (spaces []string) {
 	for _, g := range i.Spaces {
-		if g.Space != Every {
+		if g.IsName() {
 			spaces = append(spaces, g.Space)
 		}
 	}
 	return spaces
 }
 
-// admitted reports whether the placement lets the node use a space, or [Every] space, where it is.
+// admitted reports whether the placement lets the node use a space, or all spaces of a pattern, where it is.
 func (i Identity) admitted(space string) bool {
-	if space == Every {
+	if space == Every || session.IsSpacePrefix(space) {
 		return !i.placed.Guards(i.at, i.Region)
 	}
 	return i.placed.Admits(i.at, i.Region, space)

@@ -50,7 +50,11 @@ func (l *Ledger) Withdraw(w Withdrawing) (r Renewal, err error) {
 	last, _ := l.current(w.Node)
 	for _, space := range w.Spaces {
 		if !r.Who.Reads(space) && !l.withLeaving(last).Reads(space) {
-			return r, fmt.Errorf("%s has no space %.80q, only %s: %w", w.Node, space, strings.Join(r.Who.Named(), ","), ErrInvalid)
+			return r, fmt.Errorf("%s has no space %.80q, only %s: %w", w.Node, space, FormatGrants(r.Who.Spaces), ErrInvalid)
+		}
+		named := func(g Grant) bool { return g.Space == space }
+		if r.Who.ReadsByPrefix(space) && !slices.ContainsFunc(l.withLeaving(last).Spaces, named) {
+			return r, fmt.Errorf("%s has %.80q by a prefix; end the visit there, or withdraw the prefix: %w", w.Node, space, ErrInvalid)
 		}
 	}
 	kept := slices.DeleteFunc(slices.Clone(r.Who.Spaces), func(g Grant) bool { return slices.Contains(w.Spaces, g.Space) })

@@ -73,7 +73,7 @@ func (s *Service) sharedSpaces(newcomer string, grants []trust.Grant, keeper str
 		var writers []string
 		keeps := false
 		s.cfg.Ledger.Read(func(b *trust.Ledger) { writers, keeps = b.Writers(g.Space), b.WritesByName(keeper, g.Space) })
-		if !g.Write || g.Space == trust.Every || slices.Contains(writers, newcomer) {
+		if !g.Write || !g.IsName() || slices.Contains(writers, newcomer) {
 			continue
 		}
 		stated, err := s.cfg.Statement(g.Space)

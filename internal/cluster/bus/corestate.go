@@ -1,6 +1,9 @@
 package bus
 
-import "github.com/causeway-sync/causeway/internal/sync/streams"
+import (
+	"github.com/causeway-sync/causeway/internal/sync/delivery"
+	"github.com/causeway-sync/causeway/internal/sync/streams"
+)
 
 // This file lets a core node ask all core nodes of its region, itself included, for their [CoreState].
 //
@@ -15,6 +18,7 @@ const (
 	SizeSection     StateSection = "size"     // asked before the streams are resized
 	ProgressSection StateSection = "progress" // asked before a stream is compacted
 	MembersSection  StateSection = "members"  // asked by administration; only nodes with a certificate answer
+	ArrivalSection  StateSection = "arrival"  // asked for the status of a session
 )
 
 // subject is where core nodes ask for the section. Edges have no right to it.
@@ -25,6 +29,8 @@ type StateQuestion struct {
 	Section   StateSection `json:"-"`                   // is sent in the subject
 	Partition int          `json:"partition,omitempty"` // for Progress
 	Records   []string     `json:"records,omitempty"`   // for Members: names of trust records
+	Space     string       `json:"space,omitempty"`     // for Arrival
+	Version   string       `json:"version,omitempty"`   // for Arrival: the ops in question
 }
 
 // CoreState is what a core node says about itself. An answer has Node and the fields of one section.
@@ -43,4 +49,7 @@ type CoreState struct {
 	Connected  map[string]bool  `json:"connected,omitempty"`   // by name; true for a node with a certificate
 	Seen       map[string]int64 `json:"seen,omitempty"`        // when other nodes were last connected
 	HasRecords bool             `json:"has_records,omitempty"` // the node has all records of the question
+
+	// Arrival
+	Arrivals []delivery.Arrival `json:"arrivals,omitempty"`
 }

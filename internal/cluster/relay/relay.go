@@ -55,6 +55,8 @@ type Relay struct {
 
 	// abandon has, for each edge, the message that drops the edge's last batch. Only the goroutine that passes frames uses it.
 	abandon map[string]trust.Message
+	// signals has the subscriptions of [Relay.followAttach], by edge and space. The same goroutine uses it.
+	signals map[string]map[string]*nats.Subscription
 }
 
 // slowQuestions are the subjects whose answers wait for the trust records, the disk or a signature. Each has a subscription of its
@@ -64,7 +66,7 @@ var slowQuestions = []string{trust.NewsSubject, trust.WebSubject, trust.RevokeSu
 // Run publishes for the edges that are connected here what [trust.Identity.Pass] lets
 // through, until ctx ends.
 func (r *Relay) Run(ctx context.Context) error {
-	r.abandon = map[string]trust.Message{}
+	r.abandon, r.signals = map[string]trust.Message{}, map[string]map[string]*nats.Subscription{}
 	if err := r.listenForLastFrames(); err != nil {
 		return err
 	}
@@ -156,7 +158,10 @@ func (r *Relay) pass(name, subject string, m *nats.Msg) error {
 	if subject == trust.LastSubject && out.Reply != "" {
 		out.Reply = r.lastFramePrefix() + out.Reply
 	}
-	return r.forward(name, out)
+	if subject == protocol.AskSubjectOf(r.Own.Who.Name) && slices.ContainsFunc(who.Spaces, trust.Grant.IsPrefix) {
+		err = r.followAttach(who, out.Data)
+	}
+	return errors.Join(err, r.forward(name, out))
 }
 
 // forward publishes a message that has passed. One that opens a batch drops the edge's last batch first: a stream keeps few

@@ -73,6 +73,14 @@ func (r *Reports) Using(edges []service.EdgeStatus, spaces []string) []service.E
 	})
 }
 
+// HasNoCopy reports whether the last report of an edge says that the edge lacks a space.
+func (r *Reports) HasNoCopy(edge, space string) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	h, reported := r.heard[edge]
+	return reported && !sweep.EdgeWritesTo(h, space)
+}
+
 // state decides how an edge is, and to which core node it is attached; r.mu is held.
 func (r *Reports) state(name string, attachedHere bool, now time.Time) (state, core string) {
 	c, met := r.contacts[name]

@@ -13,6 +13,8 @@ const (
 	forgottenFactor = 24
 	// afterStart is the longest that an erasure of an earlier run waits, so that restarts cannot put it off for ever.
 	afterStart = time.Minute
+	// deletionRest is how many times as long as the last compaction took the node rests before one for a deleted space.
+	deletionRest = 50
 )
 
 // schedule decides when a compaction is due: halfway to the deadline, so that many erasures share it. All its times are
@@ -27,6 +29,7 @@ type schedule struct {
 	lastTook  time.Duration
 	failures  int  // in a row
 	backup    bool // is running
+	deleted   bool // the bytes of a deleted space wait
 }
 
 // waiting is about the oldest note of a kind.
@@ -43,6 +46,9 @@ func (s *schedule) see(now time.Duration, wall time.Time, notes []purge.Note) {
 		if n.Forgotten() {
 			w, wait = &s.forgotten, forgottenFactor*wait
 		}
+		if _, deleted := n.DeletedSpace(); deleted { // a van is switched off soon after the end of a visit
+			wait, s.deleted = 0, true
+		}
 		if n.Since != 0 {
 			wait -= min(max(wall.Sub(time.UnixMilli(int64(n.Since))), 0), wait)
 		}
@@ -58,7 +64,9 @@ func (s *schedule) see(now time.Duration, wall time.Time, notes []purge.Note) {
 }
 
 // rested reports whether enough time has passed since the last compaction.
-func (s *schedule) rested(now time.Duration) bool { return now >= s.notBefore }
+func (s *schedule) rested(now time.Duration) bool {
+	return now >= s.notBefore || s.deleted && s.failures == 0 && now >= s.lastEnd+deletionRest*s.lastTook
+}
 
 func (s *schedule) due(now time.Duration) bool {
 	return s.erased.any && now >= s.erased.due || s.forgottenDue(now)
@@ -90,6 +98,7 @@ func (s *schedule) ended(began, now time.Duration, complete bool, err error) {
 	s.lastEnd, s.lastTook = now, now-began
 	if err == nil {
 		s.erased, s.failures, s.looked, s.notBefore = waiting{}, 0, true, began+s.within/4
+		s.deleted = false
 		if complete {
 			s.forgotten = waiting{}
 		}

@@ -1,4 +1,4 @@
-// Package deleted removes the records of spaces that have moved away, in small commits between which others write. It
+// Package deleted removes the records of spaces that have moved away or whose visit has ended, in small commits between which others write. It
 // wraps the store, so that such a space is empty for all readers from the commit that marks it; see
 // [uplink.Uplink.DeleteSpace]. A node that has deleted no space since its start pays nothing.
 package deleted
@@ -196,4 +196,18 @@ func (s *Store) remove(ctx context.Context, space string) error {
 	close(s.ended)
 	s.ended = make(chan struct{})
 	return nil
+}
+
+// StillOnDisk lists the deleted spaces whose bytes may still be on the disk, because records or a compaction are left.
+func (s *Store) StillOnDisk() (spaces []string, err error) {
+	err = s.Store.View(func(r session.Reader) error {
+		marked, _, err := purge.DeletedSpaces(r)
+		if err != nil {
+			return err
+		}
+		spaces, err = purge.SpacesWithRemains(r)
+		spaces = append(spaces, marked...)
+		return err
+	})
+	return spaces, err
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/memories"
 	"github.com/causeway-sync/causeway/internal/store/files"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/live"
@@ -61,6 +62,7 @@ func sessionLimits() []limit {
 		{"a message", "`limits.file_bytes`; above " + size(session.MaxMessageBytes) + " it lies in a file", "`message_too_large`"},
 		{"the result of a tool call", "the same", tooLarge},
 		{"the content of a session's [pinned messages](sessions.md#pinned-messages)", size(session.MaxPinnedBytes), tooLarge},
+		{"one person's [memories](memories.md) in a space", count(memories.MaxMemories) + ", with " + size(memories.MaxBytes) + " of text", tooLarge},
 		{"messages in one call", count(session.MaxAppendMessages) + "; " + size(session.MaxAppendBytes) + " beside what lies in files", "`batch_too_large`"},
 		{"messages in one call of an import", count(session.MaxBatchMessages) + "; " + size(session.MaxBatchBytes) + " beside what lies in files",
 			"`batch_too_large`; " + tooLarge},

@@ -91,6 +91,7 @@ func (w *Builder) Ops(env Env, bodies []session.Body) ([]session.Op, error) {
 		if put, ok := body.(session.Put); ok && env.DecidesCalls && w.Cmd.Said == nil {
 			op.AuthorDecides = len(session.CallsOf(&put)) > 0
 		}
+		op.Vouches = w.Cmd.Vouches && session.NamesSomebody(body)
 		if op.Key != "" {
 			op.KeyIndex, op.Request = uint32(i), w.Cmd.Request
 		} else if put, ok := body.(session.Put); ok && put.ID == "" {

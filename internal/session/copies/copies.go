@@ -5,17 +5,22 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/memories"
 	"github.com/causeway-sync/causeway/internal/session/waiting"
 )
 
-// Next returns the next commands that settle the session of a note and its forks, or none if they are settled. node is the actor
+// Next returns the next commands that settle the session of a note, its forks and its memories, or none if they are settled. node is the actor
 // of the removals. No command depends on another one.
 func Next(r session.Reader, n session.Unsettled, node string) ([]session.Command, error) {
+	cmds, err := memories.Settle(r, n.Space, n.Session, node)
+	if len(cmds) > 0 || err != nil {
+		return cmds, err
+	}
 	src, err := sourceOf(r, n.Space, n.Session)
 	if src == nil {
 		return nil, err
 	}
-	cmds, err := settleHearsay(src, n, node)
+	cmds, err = settleHearsay(src, n, node)
 	if len(cmds) > 0 || err != nil {
 		return cmds, err
 	}

@@ -24,6 +24,8 @@ type Applied struct {
 	Unknown   bool   // the body is of a later release: kept, not applied
 	Gone      bool   // the session is erased; the op record must be stored, then Purge called, or folded if Forgotten
 	Conflicts int    // values that the op wrote beside others that its author had not seen
+
+	Remembered bool // the op has changed a session from which memories come; see package memories
 }
 
 // Forgotten reports whether an erasure that covers the op was applied before it, as
@@ -159,7 +161,7 @@ func apply(tx session.Tx, op session.Op, force bool) (Applied, error) {
 		return Applied{}, fmt.Errorf("apply %v to session %s: %w", op.Dot, op.Session, err)
 	}
 	_, unknown := op.Body.(session.Unknown)
-	done.Slot, done.Unknown = a.slot, unknown
+	done.Slot, done.Unknown, done.Remembered = a.slot, unknown, a.remembered
 	done.Opened, done.Gone, done.Conflicts = !wasOpened && m.Opened(), m.Erased, a.conflicts
 	return done, nil
 }
@@ -188,6 +190,8 @@ type applier struct {
 	unsorted  bool   // the tree of messages must be built again
 	redacted  uint64 // slot of the message that op is the first to redact
 	touched   []Cell // see [applier.touch]
+
+	remembered bool // see [Applied]
 
 	list func() error // keeps the listing; nil if the op does not touch it. See [applier.setListingStep]
 }
@@ -250,7 +254,7 @@ func (a *applier) apply() error {
 			return fmt.Errorf("list messages: %w", err)
 		}
 	}
-	if err := a.skipRedaction(); err != nil {
+	if err := errors.Join(a.skipRedaction(), a.noteMemories()); err != nil {
 		return err
 	}
 	return a.saveHead()

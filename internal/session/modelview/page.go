@@ -32,6 +32,7 @@ func (v *modelView) page(toEnd bool) (p session.ModelPage, err error) {
 			p.Open, running[t] = slices.Concat(t.calls.open, p.Open), true
 		}
 	}
+	units = v.withMemories(units)
 	if v.q.For == "" {
 		p.Messages = v.messagesOf(units, running)
 		return p, nil
@@ -85,7 +86,7 @@ func (v *modelView) messagesOf(units []unit, running map[*readyMessage]bool) (pa
 		for i := range u.list {
 			for _, m := range u.list[i].messages {
 				m.Open = (m.Synthetic == views.SyntheticInterrupted || m.Synthetic == views.SyntheticInProgress) && running[&u.list[i]]
-				if v.q.Repair || m.Synthetic == "" || m.Synthetic == views.SyntheticPart {
+				if v.q.Repair || m.Synthetic == "" || m.Synthetic == views.SyntheticPart || m.Synthetic == views.SyntheticMemories {
 					page = append(page, m)
 				}
 			}

@@ -97,7 +97,7 @@ func viewOfHead(r session.Reader, space, sessionID string, m *session.Head, q se
 	if err := v.orderAnswers(); err != nil && !v.skips(err) {
 		return session.ModelPage{}, fmt.Errorf("answers of session %s: %w", sessionID, err)
 	}
-	if err := v.readUnsaved(before); err != nil {
+	if err := cmp.Or(v.readUnsaved(before), v.readMemories()); err != nil {
 		return session.ModelPage{}, err
 	}
 	if err := v.walk(before, after); err != nil {
@@ -151,6 +151,8 @@ type modelView struct {
 	left   int
 	moved  []conflict.Segment // answers that stand before those to later questions; see orderAnswers
 	gap    string             // the message before which steps of the last turn were left out for the allowance
+
+	memories []unit // none or one; see readMemories
 
 	shortened bool // texts of the last turn were cut
 	needed    int  // see [session.ModelPage].Needed
@@ -395,7 +397,9 @@ func sum(units []unit) (all extent) {
 	return all
 }
 
-func (v *modelView) recount() { v.taken = sum(v.system).plus(sum(v.pins)).plus(sum(v.kept)) }
+func (v *modelView) recount() {
+	v.taken = sum(v.system).plus(sum(v.pins)).plus(sum(v.memories)).plus(sum(v.kept))
+}
 
 // fits reports whether more units fit beside what is kept.
 func (v *modelView) fits(more extent) bool {

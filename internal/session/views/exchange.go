@@ -16,6 +16,7 @@ const (
 	SyntheticRecorded    = "recorded"    // result that is in the ledger only
 	SyntheticOrphan      = "orphan"      // call of a result that closes none
 	SyntheticPart        = "part"        // further result that stood in one message with others
+	SyntheticMemories    = "memories"    // what is remembered of the person
 )
 
 // answer is a result as it is shown, and the call that it closes.

@@ -64,7 +64,7 @@ var Kinds = []Kind{
 	// JetStream, and how far the store has read it. The other core nodes have the streams; new ones begin empty.
 	{Name: "streams", Fate: Remade, Paths: []string{"streams"}, Keys: []string{"n/stream/"}},
 	// Which spaces an edge owns, and which claims it has left to the core. The edge asks the core again.
-	{Name: "ownership", Fate: Remade, Keys: []string{"n/owned/", "n/consent/", "n/lent/"}},
+	{Name: "ownership", Fate: Remade, Keys: []string{"n/owned/", "n/consent/", "n/handed/", "n/lent/"}},
 	// The questions that slow models are answering. A backup is no power cut, so their turns end by themselves.
 	{Name: "questions", Fate: Remade, Keys: []string{"n/asked/"}},
 	// The folded text of messages. Its other keys are among those of the sessions; see [session.IsSearchKey].

@@ -72,6 +72,8 @@ func (a Arbiter) decide(ask protocol.ClaimAsk, then func(*protocol.ClaimTold, er
 	switch ask.Kind {
 	case protocol.AskForSpace, protocol.AskAsWriter, protocol.AskGiveUp, protocol.AskHandOver:
 		a.settleSpace(ask, then)
+	case protocol.AskEndVisit:
+		a.noteEndOfVisit(ask, then)
 	case protocol.AskConsent:
 		a.storeConsent(ask, then)
 	case protocol.AskLock:

@@ -38,12 +38,16 @@ func (a Arbiter) awaitDecider(ask protocol.ClaimAsk, then func(*protocol.ClaimTo
 		if err == nil && !arrived {
 			arrived, err = storeread.Value(a.Host.View, func(r session.Reader) (bool, error) { return hasApplied(r, ask, s.FormerHeads) })
 		}
+		handed := false
+		if err == nil && len(s.Ended) > 0 {
+			handed, err = storeread.Value(a.Host.View, func(r session.Reader) (bool, error) { return s.isHanded(r, ask) })
+		}
 		switch decider := s.DeciderOf(ask); {
 		case err != nil:
 			then(nil, err)
 		case !arrived:
 			then(waitFor(s.Former.Node), nil)
-		case decider == "" || decider == ask.Node || a.Host.Barred(decider, ask.Space):
+		case handed || decider == "" || decider == ask.Node || a.Host.Barred(decider, ask.Space):
 			proceed(s.Owner)
 		default:
 			a.awaitConsent(decider, ask, then, func() { proceed(s.Owner) })

@@ -30,6 +30,8 @@
 //   - The core names a new owner, and from then on asks for its consent. The edge stores its record once it has all
 //     that the core had granted before.
 //
+// An edge that has a space only for a visit hands its calls to the core before it deletes its copy: see visit.go.
+//
 // Only a revocation or an operator's hand-over takes anything from an edge without asking it.
 //
 // HAZARD: a core that was restored from a backup older than a [Statement] knows that owner only when it has connected again.

@@ -98,7 +98,8 @@ func DecidesAlone(r session.Reader, edge string, ask protocol.ClaimAsk, call Cal
 	case call.Stored && call.Edge != edge:
 		return false, nil
 	case call.Stored && !call.Past && ask.Over == "":
-		return true, nil
+		handed, err := handedBefore(r, ask.Space)
+		return call.Written >= handed && err == nil, err
 	case !call.Stored && session.CallerOf(ask.Key) != "": // the calling message is gone here, and may name another decider
 		return false, nil
 	}

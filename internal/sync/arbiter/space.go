@@ -92,6 +92,8 @@ type Space struct {
 	// Former is the edge that gave the space up last, and FormerHeads is its [protocol.ClaimAsk].Heads.
 	Former      NodeEvent `json:"former,omitzero"`
 	FormerHeads string    `json:"former_heads,omitempty"`
+	// Ended has the edges that have handed their calls to the core at the end of a visit.
+	Ended []EndedVisit `json:"ended,omitempty"`
 	// Shim for 0.8.0: FormerUpgraded is the [Statement].Upgraded that Former had.
 	FormerUpgraded bool `json:"former_upgraded,omitempty"`
 }
@@ -182,7 +184,7 @@ func (a Arbiter) changeSpace(space string, tries int, change func(*Space), then 
 
 func (s *Space) sameAs(t Space) bool {
 	return s.Turn == t.Turn && s.Since == t.Since && slices.Equal(s.Writers, t.Writers) && s.Claimed == t.Claimed &&
-		s.Former == t.Former && s.FormerHeads == t.FormerHeads
+		s.Former == t.Former && s.FormerHeads == t.FormerHeads && slices.Equal(s.Ended, t.Ended)
 }
 
 // prune drops the edges that may no longer write the space, and what is too old to count.

@@ -21,7 +21,7 @@ type Host interface {
 
 // Carrier connects [Guests] to the clock, the store and the uplink of an edge.
 //
-// A nil Carrier stands for a node that takes no guests. Enter, Leave, Standing and Refresh must not be called on it.
+// A nil Carrier stands for a node that takes no guests. Only Turn, Carries, Observe, Tick and Spaces may be called on it.
 type Carrier struct {
 	host   Host
 	guests *Guests
@@ -31,7 +31,7 @@ type Carrier struct {
 // NewCarrier loads the guests of the last run. run steps the uplink, which then calls [Carrier.Turn].
 func NewCarrier(host Host, m *protocol.EdgeConfig, s syncconfig.Settings, run func()) (*Carrier, error) {
 	kept, err := storeread.Value(host.View, GuestsKept)
-	return &Carrier{host: host, run: run, guests: NewGuests(host.Now(), m.Node, s.GuestIdle, m.Spaces, kept, s.Limits)}, err
+	return &Carrier{host: host, run: run, guests: NewGuests(host.Now(), host.Wall(), m.Node, s.GuestIdle, m.Spaces, kept, s.Limits)}, err
 }
 
 // Turn is [Guests.Turn].
@@ -48,7 +48,8 @@ func (c *Carrier) Carries(space string) bool { return c != nil && c.guests.Carri
 // Enter has a space carried until [Carrier.Leave], and for a while after that; see [Guests].
 func (c *Carrier) Enter(space string) error {
 	var before uint64
-	if !c.guests.Carries(space) {
+	begins := !c.guests.Carries(space)
+	if begins {
 		err := c.host.ViewAround(func(r session.Reader) (damage, err error) {
 			before, damage, err = GuestSeen(r, space)
 			return damage, err
@@ -60,9 +61,38 @@ func (c *Carrier) Enter(space string) error {
 	if err := c.guests.Enter(c.host.Now(), space, min(before, c.host.Wall())); err != nil {
 		return err
 	}
+	if begins { // a copy without a record would be taken for that of an earlier configuration, and would stay
+		c.Tick()
+	}
 	c.run()
 	return nil
 }
+
+// Join is [Guests.Join].
+func (c *Carrier) Join(space string) bool { return c.guests.Join(space) }
+
+// Part is [Guests.Part].
+func (c *Carrier) Part(space string) {
+	c.guests.Part(space)
+	c.run()
+}
+
+// End is [Guests.End]. It returns the records that the caller stores with [KeepGuests], so that the end outlasts a power cut.
+func (c *Carrier) End(space string) []GuestRecord {
+	c.guests.End(space)
+	c.run()
+	return c.guests.Take(c.host.Now(), c.host.Wall())
+}
+
+// EndUnlessCarried has a stored copy count as that of an ended visit, unless a visit is going on.
+func (c *Carrier) EndUnlessCarried(space string) {
+	if c.guests.list[space] == nil && c.guests.left[space] == nil {
+		c.guests.End(space)
+	}
+}
+
+// InUse is [Guests.InUse].
+func (c *Carrier) InUse(space string) bool { return c.guests.InUse(space) }
 
 // Leave ends what Enter began.
 func (c *Carrier) Leave(space string) {
@@ -88,10 +118,13 @@ func (c *Carrier) Observe(in protocol.EdgeInput, out *protocol.EdgeOutput) bool 
 	for _, f := range out.Facts {
 		news = c.guests.Note(at, f) || news
 	}
+	if news { // after a power cut, a copy whose record says that it was never current is not served offline
+		c.Tick()
+	}
 	return news
 }
 
-// Tick stores which spaces are guests. A lost record only costs a new fetch.
+// Tick stores which spaces are guests.
 func (c *Carrier) Tick() {
 	if c == nil {
 		return

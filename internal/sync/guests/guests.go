@@ -18,8 +18,8 @@ var ErrManyGuests = errors.New("drive: too many guest spaces are in use")
 // Guests decides which spaces an edge carries beyond those of its configuration,
 // because somebody came to it who uses them. A space is taken when it is first
 // asked for, followed while it is used, and released when nobody has used it for a
-// time and the core has what was written there. The copy stays: who comes back gets
-// what is new.
+// time and the core has what was written there. That ends the visit, and [Departure] deletes the copy.
+// Until then the copy serves whoever comes back.
 //
 // HAZARD: a node whose storage was put back may lack ops of its own that the core has.
 // They come with deliveries alone, and until then no receipt fits what it holds. So a
@@ -29,16 +29,19 @@ var ErrManyGuests = errors.New("drive: too many guest spaces are in use")
 // Requests wait until the node holds what a core node showed when the space was
 // taken. From then on they wait no more, also while the link is down.
 type Guests struct {
-	node  string
-	idle  time.Duration
-	own   []string                 // the spaces of the configuration
-	sent  map[protocol.Feed]outbox // of our own feeds in other spaces that are to go up
-	most  int
-	list  map[string]*guest
-	left  map[string]*guest // released, and not written down yet
-	given []string          // the guests of the last Carry, by name
-	next  protocol.Instant  // the next Carry comes not before: the core is to answer the last one
-	pace  protocol.Instant  // limits the rate: no Carry comes more than (GuestBurst-1)*GuestEvery before it
+	node    string
+	idle    time.Duration
+	own     []string                 // the spaces of the configuration
+	sent    map[protocol.Feed]outbox // of our own feeds in other spaces that are to go up
+	most    int
+	list    map[string]*guest
+	left    map[string]*guest // released, and not written down yet
+	ended   map[string]uint64 // the copies that are left from visits, each with [GuestRecord].Used
+	gone    string            // the copy that is being deleted; see [Guests.BeginDeletion]
+	watched string            // see [Guests.Watch]
+	given   []string          // the guests of the last Carry, by name
+	next    protocol.Instant  // the next Carry comes not before: the core is to answer the last one
+	pace    protocol.Instant  // limits the rate: no Carry comes more than (GuestBurst-1)*GuestEvery before it
 
 	attached bool
 	unasked  []string         // spaces of which the core node says nothing, because its region does not serve them
@@ -52,7 +55,9 @@ type outbox struct{ head, released vclock.Seq }
 // guest is a space that is carried for somebody.
 type guest struct {
 	users   int              // requests under way, and followers
-	used    protocol.Instant // when somebody used it last
+	passive int              // those among them that renew no visit
+	used    protocol.Instant // when somebody used it last; before the start it is negative
+	ends    bool             // the application has ended the visit, and nobody has come since
 	leaves  bool             // with the next Carry, unless somebody comes
 	brief   bool             // nobody has asked for it; see [Carrier.Refresh]
 	told    bool             // the machine takes deliveries of it
@@ -69,23 +74,29 @@ type guest struct {
 }
 
 // NewGuests begins with the guests that an earlier run had. own are the spaces that
-// the machine takes in any case. Guests that nobody uses are released after idle. l may be nil.
-func NewGuests(at protocol.Instant, node string, idle time.Duration, own []string, kept []GuestRecord, l *limits.Set) *Guests {
+// the machine takes in any case. Guests that nobody uses are released after idle. wall is the time in milliseconds since
+// 1970, by which the idle time goes on across a restart. l may be nil.
+func NewGuests(at protocol.Instant, wall uint64, node string, idle time.Duration, own []string, kept []GuestRecord, l *limits.Set) *Guests {
 	g := &Guests{
 		node: node, idle: idle, own: own, sent: make(map[protocol.Feed]outbox),
 		limits: l, most: min(l.Of(limits.Guests, MaxGuests), protocol.MaxSpacesPerNode-len(own)),
-		list: make(map[string]*guest), left: make(map[string]*guest), apart: at,
+		list: make(map[string]*guest), left: make(map[string]*guest), ended: make(map[string]uint64), apart: at,
 	}
 	for _, r := range kept {
-		if r.Here && len(g.list) < g.most && !slices.Contains(own, r.Space) {
-			g.list[r.Space] = &guest{used: at, until: g.patience(at), before: r.Seen, known: true, kept: r}
+		switch {
+		case slices.Contains(own, r.Space):
+		case r.Here && len(g.list) < g.most:
+			unused := time.Duration(min(wall-min(wall, r.Used), uint64(idle.Milliseconds()))) * time.Millisecond
+			g.list[r.Space] = &guest{used: at - protocol.Instant(unused), until: g.patience(at), before: r.Seen, known: true, kept: r}
+		case r.Used != 0:
+			g.ended[r.Space] = r.Used
 		}
 	}
 	return g
 }
 
 // Carries reports whether a space is a guest.
-func (g *Guests) Carries(space string) bool { return g.list[space] != nil }
+func (g *Guests) Carries(space string) bool { return g.list[space] != nil && space != g.gone }
 
 // Enter says that somebody uses a space, until [Guests.Leave]. before is what
 // [GuestSeen] says of it, and counts only if it is no guest yet. It returns
@@ -105,7 +116,11 @@ func (g *Guests) Enter(at protocol.Instant, space string, before uint64) error {
 		}
 		g.list[space] = t
 	}
-	t.leaves, t.brief = false, false
+	delete(g.ended, space)
+	if g.watched == space {
+		g.watched = ""
+	}
+	t.leaves, t.brief, t.ends = false, false, false
 	t.users++
 	t.used = at
 	return nil
@@ -144,7 +159,7 @@ func (g *Guests) makeRoom(at protocol.Instant) bool {
 func (g *Guests) staying() []string {
 	names := make([]string, 0, len(g.list))
 	for _, name := range slices.Sorted(maps.Keys(g.list)) {
-		if !g.list[name].leaves {
+		if !g.list[name].leaves && name != g.gone {
 			names = append(names, name)
 		}
 	}
@@ -174,6 +189,9 @@ type Standing struct {
 func (g *Guests) Standing(at protocol.Instant, wall uint64, space string) Standing {
 	t := g.list[space]
 	s := Standing{Current: t.current, Until: t.until, Seen: t.seen(at, wall)}
+	if space == g.gone {
+		s.Seen = 0
+	}
 	if t.settled {
 		s.Until, s.Coming = 0, t.since.Later(GuestLag)
 	}
@@ -259,7 +277,7 @@ func (g *Guests) adopt(at protocol.Instant) map[string]bool {
 	for _, space := range slices.Sorted(maps.Keys(owed)) {
 		if g.list[space] == nil && room > 0 {
 			room--
-			g.list[space] = &guest{used: at, known: true, until: g.patience(at)}
+			g.list[space] = &guest{brief: true, used: at, known: true, until: g.patience(at)}
 		}
 	}
 	return owed
@@ -349,7 +367,7 @@ func (g *Guests) Turn(at protocol.Instant) (*protocol.Carry, protocol.Instant) {
 				wake = due
 			}
 		}
-		if t.leaves && !t.told && !slices.Contains(g.given, name) {
+		if t.leaves && t.users == 0 && !t.told && !slices.Contains(g.given, name) {
 			delete(g.list, name)
 			g.left[name] = t
 		}
@@ -380,23 +398,28 @@ func (g *Guests) stay(t *guest) time.Duration {
 }
 
 // Take gives what is to be written down, by name, for [KeepGuests]: who came and
-// went since the last call, and now and then when a space was current. To lose some
-// of it costs no more than a new fetch.
+// went since the last call, and now and then when a space was current or used. To lose some
+// of it costs a new fetch, or ends a visit a little earlier.
 func (g *Guests) Take(at protocol.Instant, wall uint64) []GuestRecord {
 	var list []GuestRecord
 	for _, name := range slices.Sorted(maps.Keys(g.left)) {
 		r := GuestRecord{Space: name}
 		if t := g.left[name]; t.known {
-			r.Seen = t.seen(at, wall)
+			r = g.recordOf(name, t, at, wall)
+		}
+		r.Here = false
+		if r.Ended() {
+			g.ended[name] = r.Used
 		}
 		list = append(list, r)
 	}
 	clear(g.left)
 	for _, name := range slices.Sorted(maps.Keys(g.list)) {
 		t := g.list[name]
-		r := GuestRecord{Space: name, Here: true, Seen: t.seen(at, wall)}
-		moved := time.Duration(max(r.Seen, t.kept.Seen)-min(r.Seen, t.kept.Seen)) * time.Millisecond
-		if t.kept.Here && (moved < time.Second || t.current && t.kept.Seen != 0 && moved < GuestSeenEvery) {
+		r := g.recordOf(name, t, at, wall)
+		moved := between(r.Seen, t.kept.Seen)
+		same := moved < time.Second || t.current && t.kept.Seen != 0 && moved < GuestSeenEvery
+		if t.brief || name == g.gone || t.kept.Here && same && between(r.Used, t.kept.Used) < min(GuestSeenEvery, g.idle/4) {
 			continue
 		}
 		t.kept = r
@@ -404,3 +427,19 @@ func (g *Guests) Take(at protocol.Instant, wall uint64) []GuestRecord {
 	}
 	return list
 }
+
+func (g *Guests) recordOf(name string, t *guest, at protocol.Instant, wall uint64) GuestRecord {
+	r := GuestRecord{Space: name, Here: true, Seen: t.seen(at, wall), Used: wall}
+	switch {
+	case t.brief:
+		r.Used = g.ended[name]
+	case t.ends:
+		r.Used = longAgo
+	case t.users == t.passive:
+		r.Used = max(wall-min(wall, uint64(time.Duration(at-t.used).Milliseconds())), longAgo)
+	}
+	return r
+}
+
+// between returns the time between two moments, which are in milliseconds.
+func between(a, b uint64) time.Duration { return time.Duration(max(a, b)-min(a, b)) * time.Millisecond }

@@ -30,7 +30,7 @@ const innWall = 1_700_000_000_000 // ms, when the clock of an inn starts
 
 func newInn(t *testing.T, kept ...guests.GuestRecord) *inn {
 	i := &inn{t: t, at: 1, carries: []string{"default"}}
-	i.g = guests.NewGuests(i.at, "edge-1", 10*time.Minute, []string{"default"}, kept, nil)
+	i.g = guests.NewGuests(i.at, i.wall(), "edge-1", 10*time.Minute, []string{"default"}, kept, nil)
 	i.turn()
 	return i
 }
@@ -147,7 +147,7 @@ func TestGuestIsNotJudgedUnseen(t *testing.T) {
 // Where the core has been away for a while nobody waits.
 func TestGuestWhileTheCoreIsAway(t *testing.T) {
 	t.Parallel()
-	i := newInn(t, guests.GuestRecord{Space: "mall", Here: true, Seen: 77}, guests.GuestRecord{Space: "kiosk", Seen: 78})
+	i := newInn(t, guests.GuestRecord{Space: "mall", Here: true, Seen: 77, Used: innWall}, guests.GuestRecord{Space: "kiosk", Seen: 78})
 	if want := []string{"default", "mall"}; !slices.Equal(i.carries, want) {
 		t.Errorf("after a restart the machine carries %q, want %q", i.carries, want)
 	}
@@ -439,7 +439,8 @@ func TestGuestRecords(t *testing.T) {
 	i.leave("typo")
 	i.leave("kiosk")
 	i.pass(time.Hour)
-	want := []guests.GuestRecord{{Space: "kiosk", Seen: i.wall() - uint64((50 * time.Minute).Milliseconds())}, {Space: "mall", Here: true, Seen: i.wall()}}
+	ago := func(d time.Duration) uint64 { return i.wall() - uint64(d.Milliseconds()) }
+	want := []guests.GuestRecord{{Space: "kiosk", Seen: ago(50 * time.Minute), Used: ago(time.Hour)}, {Space: "mall", Here: true, Seen: ago(0), Used: ago(0)}}
 	take()
 	p.MustView(func(r session.Reader) error {
 		got, err := guests.GuestsKept(r)

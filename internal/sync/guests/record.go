@@ -14,12 +14,16 @@ import (
 // guestPrefix begins the keys of guest spaces.
 var guestPrefix = []byte("n/guest/")
 
-// GuestRecord is what a node remembers of a space that is or was its guest.
+// GuestRecord is what a node remembers of a space that is or was its guest. Times are in milliseconds since 1970.
 type GuestRecord struct {
 	Space string
-	Here  bool   // it is a guest; else it was released, and the copy remains
-	Seen  uint64 // when the copy was current last, in milliseconds since 1970; zero: never, or there is none
+	Here  bool   // a visit is going on
+	Seen  uint64 // when the copy was current last; zero: never, or there is none
+	Used  uint64 // when a client used the space last; zero: none has, and the copy is from another time, such as an earlier configuration
 }
+
+// Ended reports whether the copy is left from a visit, and is to be deleted.
+func (r GuestRecord) Ended() bool { return !r.Here && r.Used != 0 }
 
 func guestKey(space string) []byte { return append(bytes.Clone(guestPrefix), space...) }
 
@@ -27,19 +31,27 @@ func guestKey(space string) []byte { return append(bytes.Clone(guestPrefix), spa
 // which there is nothing, nothing is kept: it may have been a wrong name.
 func KeepGuests(tx session.Tx, list []GuestRecord) error {
 	for _, r := range list {
-		if !r.Here && r.Seen == 0 {
-			if err := tx.Delete(guestKey(r.Space)); err != nil {
-				return fmt.Errorf("forget guest %s: %w", r.Space, err)
+		if !r.Here && r.Seen == 0 && r.Used == 0 {
+			if err := DeleteRecord(tx, r.Space); err != nil {
+				return err
 			}
 			continue
 		}
-		b := binary.BigEndian.AppendUint64([]byte{0}, r.Seen)
+		b := binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64([]byte{0}, r.Seen), r.Used)
 		if r.Here {
 			b[0] = 1
 		}
 		if err := tx.Put(guestKey(r.Space), b); err != nil {
 			return fmt.Errorf("keep guest %s: %w", r.Space, err)
 		}
+	}
+	return nil
+}
+
+// DeleteRecord deletes the record of a space. It belongs in the commit that deletes the copy, or the edge would serve an empty one.
+func DeleteRecord(tx session.Tx, space string) error {
+	if err := tx.Delete(guestKey(space)); err != nil {
+		return fmt.Errorf("forget guest %s: %w", space, err)
 	}
 	return nil
 }
@@ -59,11 +71,14 @@ func GuestsKept(r session.Reader) ([]GuestRecord, error) {
 	return list, nil
 }
 
+// parseGuest also reads the records of stores before 0.9.0, which end behind Seen. That time then stands for the last use.
 func parseGuest(key, value []byte) (GuestRecord, bool) {
-	if len(value) != 9 {
+	if len(value) != 9 && len(value) != 17 {
 		return GuestRecord{}, false
 	}
-	return GuestRecord{Space: string(key[len(guestPrefix):]), Here: value[0] == 1, Seen: binary.BigEndian.Uint64(value[1:])}, true
+	r := GuestRecord{Space: string(key[len(guestPrefix):]), Here: value[0] == 1}
+	r.Seen, r.Used = binary.BigEndian.Uint64(value[1:]), binary.BigEndian.Uint64(value[len(value)-8:])
+	return r, true
 }
 
 // GuestSeen tells when the copy of a space that is no guest now was current last,

@@ -13,7 +13,7 @@ func (g *Guests) refresh(at protocol.Instant, released []GuestRecord) []GuestRec
 		}
 	}
 	for ; g.attached && len(released) > 0 && room > 0 && len(g.list) < g.most; released = released[1:] {
-		if r := released[0]; g.list[r.Space] == nil && g.left[r.Space] == nil {
+		if r := released[0]; g.list[r.Space] == nil && g.left[r.Space] == nil && r.Space != g.gone {
 			g.list[r.Space] = &guest{brief: true, used: at, known: true, before: r.Seen, until: g.patience(at)}
 			room--
 		}
@@ -23,6 +23,9 @@ func (g *Guests) refresh(at protocol.Instant, released []GuestRecord) []GuestRec
 
 // due is when a guest is released that nobody uses until then.
 func (g *Guests) due(t *guest) protocol.Instant {
+	if t.ends {
+		return 0
+	}
 	if t.brief && t.settled {
 		return t.since.Later(GuestLag)
 	}

@@ -54,6 +54,18 @@ func NoteSpaceRemains(tx session.Tx, space string) error {
 	return noteRemains(tx, spaceRemains(space), 0)
 }
 
+// SpacesWithRemains lists the spaces that have the note of [NoteSpaceRemains].
+func SpacesWithRemains(r session.Reader) (spaces []string, _ error) {
+	prefix := remainsKey(spaceRemains(""))
+	for e, err := range r.Scan(prefix, nil, false) {
+		if err != nil {
+			return nil, fmt.Errorf("list the remains of deleted spaces: %w", err)
+		}
+		spaces = append(spaces, string(e.Key[len(prefix):]))
+	}
+	return spaces, nil
+}
+
 const remainsPrefix = session.RemainsPrefix
 
 func remainsKey(g replica.Gone) []byte { return []byte(remainsPrefix + g.Space + "\x00" + g.Session) }

@@ -22,6 +22,7 @@ const aheadWait = time.Second
 type Request struct {
 	Space, Session string
 	Guest          bool // the node does not always carry the space
+	Passive        bool // the request neither begins nor renews the visit of a guest
 	// Serve is called once, when the request may go on or is refused. seen is when what is here was current last, in
 	// milliseconds since 1970; zero if it is now, and in spaces that are always carried.
 	Serve func(seen uint64, err error)
@@ -39,7 +40,14 @@ type waitingRequest struct {
 // Await serves a request when its data has arrived, or cannot arrive in time. The caller must call leave exactly once.
 // That releases the space of a guest, and cancels the request if it still waits.
 func (a *Availability) Await(visit Request) (leave func()) {
-	if visit.Guest {
+	part := a.guests.Leave
+	if visit.Guest && visit.Passive {
+		part = a.guests.Part
+		if !a.guests.Join(visit.Space) {
+			visit.Serve(0, fmt.Errorf("space %q has no visit here: %w", visit.Space, refusal.ErrNoSpace))
+			return func() {}
+		}
+	} else if visit.Guest {
 		if err := a.guests.Enter(visit.Space); err != nil {
 			visit.Serve(0, fmt.Errorf("space %q: %w: %w", visit.Space, refusal.ErrUnavailable, err))
 			return func() {}
@@ -51,7 +59,7 @@ func (a *Availability) Await(visit Request) (leave func()) {
 	}
 	return func() {
 		if v.over = true; v.Guest {
-			a.guests.Leave(v.Space)
+			part(v.Space)
 		}
 	}
 }

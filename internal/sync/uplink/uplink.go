@@ -390,6 +390,15 @@ func (u *Uplink) atEdge() bool { return u.cfg.Refill == nil && !u.cfg.Machine.Up
 // AttachedTo names the core node that an edge is attached to; empty: none.
 func (u *Uplink) AttachedTo() string { return u.core }
 
+// Settled reports whether what the edge knows of the core's copy of a space holds: a core node has answered the whole attach, in
+// which a restored core shows what it lacks. No delivery of the space may wait for its commit either.
+func (u *Uplink) Settled(space string) bool {
+	ofSpace := func(in protocol.Ingest) bool {
+		return slices.ContainsFunc(in.Frames, func(f protocol.Frame) bool { return f.Space == space })
+	}
+	return u.ready() && u.core != "" && u.unproven == nil && u.committing == nil && !slices.ContainsFunc(u.deliveries, ofSpace)
+}
+
 // HistorySource names the core node that an edge may ask for its old messages; empty: none. That node stays the source while
 // the edge is detached because it cannot store a delivery, since the repair that lets it store again may need those messages.
 func (u *Uplink) HistorySource() string { return u.history }

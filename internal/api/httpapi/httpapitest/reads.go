@@ -289,7 +289,7 @@ func (s *Service) Spaces(context.Context) (list []string, err error) {
 }
 
 // ChangedSpaces lists all spaces at once, whatever the cursor.
-func (s *Service) ChangedSpaces(ctx context.Context, _ string, _ time.Duration) (service.ChangedSpaces, error) {
+func (s *Service) ChangedSpaces(ctx context.Context, _, _ string, _ time.Duration) (service.ChangedSpaces, error) {
 	spaces, err := s.Spaces(ctx)
 	return service.ChangedSpaces{Spaces: spaces, Next: "any"}, err
 }

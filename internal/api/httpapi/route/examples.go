@@ -26,6 +26,9 @@ adjust-context {"ops": [{"op": "add", "path": "/visits", "by": 1}, {"op": "inser
 append-messages {"role": "user", "content": "Is my parcel here?"}
 list-messages ?view=model&for=openai&tokens=100000&step=50000
 edit-message {"content": "Is my parcel there?"}
+remember-message {"words": "parcel"}
+list-memories ?user=ann
+forget-memory ?user=ann
 edit-text {"edits": [{"pos": 0, "ins": "shelf 3"}]}
 undo-text {}
 claim-tool {"by": "agent-1"}
