@@ -115,6 +115,7 @@ var facts = [...]struct{ names, noticed string }{
 	{"history_gap", "an edge had stretches of old messages only as stubs"},
 	{"history_sparse", "a core node left old messages out of a delivery"},
 	{"told_away", "a client was told that something is not here and may exist at another node"},
+	{"visit_ended visit_ends_later", "an edge has deleted the copy of a visit; could not do so yet"},
 	{"guest_taken guest_served_offline guest_turned_away",
 		"an edge carries a space for a visitor; served an older copy; had none"},
 	{"session_ahead written_ahead session_dropped",

@@ -46,7 +46,7 @@ func Facts() []string {
 		"freeing_put_off", "mixed_removal", "session_reused", "write_carried",
 		"session_ahead", "session_cleared", "session_dropped", "session_forgotten", "stamp_ahead", "stamp_behind", "stamps_put_back", "storage_moved", "storage_unusable",
 		"stream_replaced",
-		"subject_head_unreadable", "time_contested", "time_false", "time_falseticker", "time_refused", "time_set", "told_away", "unknown_op_kept", "unreachable", "version_back", "version_expanded",
+		"subject_head_unreadable", "time_contested", "time_false", "time_falseticker", "time_refused", "time_set", "told_away", "unknown_op_kept", "unreachable", "visit_ended", "visit_ends_later", "version_back", "version_expanded",
 		"attach_shortened", "checkpoint_lacking", "version_started", "version_used",
 		"attach_judged", "attach_unreadable", "attach_within_commit", "delivered_for_lack_of_checkpoint", "held_op_moved", "moved_while_placed_elsewhere",
 		"feed_covered", "ended_feed_grew", "covered_feed_forked", "index_unreadable",
