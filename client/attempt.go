@@ -108,6 +108,9 @@ func (c *Call) request(ctx context.Context, node string) (*http.Request, error) 
 	if c.Method != http.MethodGet {
 		headers[headerAfter] = c.sightings().header(node)
 	}
+	if space, ok := ctx.Value(passivePath{}).(string); ok && strings.HasPrefix(c.Path, space+"/") {
+		headers["Causeway-Visit"] = "none"
+	}
 	if c.Body != nil {
 		headers["Content-Type"] = "application/json"
 	}

@@ -58,7 +58,7 @@ func holderOf(t session.Tool) holder {
 }
 
 func gone(err error) bool {
-	return IsCode(err, "session_not_found", "session_erased", "session_expired", "session_ended", "message_not_found")
+	return IsCode(err, "session_not_found", "session_erased", "session_expired", "session_ended", "message_not_found", "space_not_found")
 }
 
 // run returns when no question is open. It fails if the token does not allow the work.

@@ -56,16 +56,22 @@ func (a *agent) hasQuestions(ctx context.Context, id string) bool {
 
 // revisit starts the search for older questions, and visits each listed session when its time is due.
 func (a *agent) revisit(ctx context.Context) {
-	a.running.Go(func() {
-		if err := a.visitOlder(ctx); err != nil && ctx.Err() == nil {
-			a.Log.Warn("older questions were not looked for", slog.Any("error", err))
-		}
-	})
+	a.running.Go(func() { a.lookBack(ctx) })
 	for pause(ctx, duePoll) == nil {
-		for id, value := range a.listed.Range {
-			if due := value.(time.Time); !due.IsZero() && time.Now().After(due) {
-				a.visit(ctx, id.(string))
-			}
+		a.visitDue(ctx)
+	}
+}
+
+func (a *agent) lookBack(ctx context.Context) {
+	if err := a.visitOlder(ctx); err != nil && ctx.Err() == nil {
+		a.Log.Warn("older questions were not looked for", slog.Any("error", err))
+	}
+}
+
+func (a *agent) visitDue(ctx context.Context) {
+	for id, value := range a.listed.Range {
+		if due := value.(time.Time); !due.IsZero() && time.Now().After(due) {
+			a.visit(ctx, id.(string))
 		}
 	}
 }

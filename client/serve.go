@@ -50,7 +50,8 @@ func (t *Turn) Write(p []byte) (int, error) {
 }
 
 // Serve calls handle for each question in a space that no other agent answers, and stores what handle wrote to the
-// turn. The context of handle ends when the answer is no longer wanted. docs/develop/serving.md has the rules.
+// turn. The context of handle ends when the answer is no longer wanted. space may be a prefix, such as "driver-*".
+// docs/develop/serving.md has the rules.
 //
 // Serve returns after all handlers have, with the cause of ctx or with a refusal such as scope_missing.
 func (c *Client) Serve(ctx context.Context, space string, o ServeOptions, handle func(context.Context, *Turn) error) error {
@@ -66,26 +67,39 @@ func (c *Client) Serve(ctx context.Context, space string, o ServeOptions, handle
 	o.MaxAge, o.Grace = cmp.Or(o.MaxAge, 10*time.Minute), cmp.Or(o.Grace, 2*time.Second)
 	o.Patience, o.Concurrency = cmp.Or(o.Patience, 15*time.Second), cmp.Or(o.Concurrency, 256)
 	ctx, fail := context.WithCancelCause(ctx)
-	a := &agent{
-		ServeOptions: o, client: c, space: cmp.Or(space, c.Space), handle: handle, fail: fail, active: map[string]*conversation{},
+	s := &serving{
+		ServeOptions: o, client: c, handle: handle, fail: fail,
 		workers: make(chan struct{}, o.Concurrency), room: make(chan struct{}, maxConversations),
 	}
-	fail(a.follow(ctx))
-	a.running.Wait()
+	if space = cmp.Or(space, c.Space); strings.HasSuffix(space, "*") {
+		fail((&prefixAgent{serving: s, spaces: map[string]*servedSpace{}}).follow(ctx, space))
+	} else {
+		fail(s.newAgent(space).follow(ctx))
+	}
+	s.running.Wait()
 	return context.Cause(ctx)
 }
 
-// agent finds the conversations that may need an answer, and gives each a goroutine.
-type agent struct {
+// serving is what the spaces of one [Client.Serve] share.
+type serving struct {
 	ServeOptions
 	client        *Client
-	space         string
 	handle        func(context.Context, *Turn) error
 	fail          context.CancelCauseFunc
 	workers, room chan struct{} // semaphores; their holders end with the context
 	running       sync.WaitGroup
 	names         sync.Map // of nodes, by their place in the client
-	listed        sync.Map // sessions that wait for a person, and the time at which a question becomes overdue, or zero
+}
+
+func (s *serving) newAgent(space string) *agent {
+	return &agent{serving: s, space: space, active: map[string]*conversation{}}
+}
+
+// agent finds the conversations of a space that may need an answer, and gives each a goroutine.
+type agent struct {
+	*serving
+	space  string
+	listed sync.Map // sessions that wait for a person, and the time at which a question becomes overdue, or zero
 
 	mu     sync.Mutex // guards active
 	active map[string]*conversation
@@ -105,34 +119,49 @@ func (a *agent) follow(ctx context.Context) error {
 		if err != nil {
 			return fmt.Errorf("follow space %s: %w", a.space, err)
 		}
-		if opens, closes := effect(change); opens {
-			a.visit(ctx, change.Session)
-		} else if closes && !a.wake(change.Session) {
-			if _, listed := a.listed.Load(change.Session); listed {
-				a.visit(ctx, change.Session)
-			}
-		}
+		a.take(ctx, change)
 	}
 	return nil
 }
 
+func (a *agent) take(ctx context.Context, change session.Change) {
+	if opens, closes := effect(change); opens {
+		a.visit(ctx, change.Session)
+	} else if closes && !a.wake(change.Session) {
+		if _, listed := a.listed.Load(change.Session); listed {
+			a.visit(ctx, change.Session)
+		}
+	}
+}
+
 // visitRecent visits the sessions that may have an open question, and returns the version to follow from.
 func (a *agent) visitRecent(ctx context.Context) (string, error) {
+	ids, version, err := a.listRecent(ctx)
+	for _, id := range ids {
+		a.visit(ctx, id)
+	}
+	return version, err
+}
+
+func (a *agent) listRecent(ctx context.Context) (ids []string, version string, _ error) {
+	if err := a.client.Do(ctx, Call{Method: http.MethodGet, Path: Path(a.space, "", "/sessions?limit=1&missing=mark")}, nil); err != nil {
+		return nil, "", fmt.Errorf("fetch space %s: %w", a.space, err)
+	}
 	// The version is read before the list, so that no question falls between the list and the changes.
 	var now struct{ Version string }
 	if err := a.client.Do(ctx, Call{Method: http.MethodGet, Path: Path(a.space, "", "/digest?limit=1")}, &now); err != nil {
-		return "", fmt.Errorf("read the version of space %s: %w", a.space, err)
+		return nil, "", fmt.Errorf("read the version of space %s: %w", a.space, err)
 	}
 	for d, err := range a.client.Sessions(ctx, a.space, SessionFilter{Label: a.Label}) {
 		if err != nil {
-			return "", fmt.Errorf("list space %s: %w", a.space, err)
+			return nil, "", fmt.Errorf("list space %s: %w", a.space, err)
 		}
 		if time.Since(d.UpdatedAt) > a.MaxAge {
 			break
 		}
-		a.visit(ctx, d.ID)
+		ids = append(ids, d.ID)
 	}
-	return now.Version, nil
+	return ids, now.Version, nil
 }
 
 // wake tells a conversation of a change, and reports whether the conversation is active.

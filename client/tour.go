@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	mathrand "math/rand/v2"
+	"net/url"
 	"strings"
 	"time"
 )
@@ -63,9 +64,8 @@ func (t *tour) run(ctx context.Context, c *Client, attempt func(node string) err
 
 // patience returns how long the next attempt may go without progress.
 func (t *tour) patience(ctx context.Context, c *Client, call *Call) time.Duration {
-	longPoll := strings.Contains(call.Path, "?wait=") || strings.Contains(call.Path, "&wait=")
-	if longPoll || t.asked == len(c.nodes)-1 {
-		return answerPatience
+	if wait := call.requestedWait(); wait > 0 || t.asked == len(c.nodes)-1 {
+		return answerPatience + wait
 	}
 	patience := answerPatience
 	if call.seen != nil && t.rounds == 0 {
@@ -75,6 +75,14 @@ func (t *tour) patience(ctx context.Context, c *Client, call *Call) time.Duratio
 		patience = min(patience, time.Until(deadline)/2)
 	}
 	return max(patience, call.usualWait(c.nodes[t.node]))
+}
+
+// requestedWait returns how long a long poll asks the node to hold it. The node refuses a value that is no duration.
+func (c *Call) requestedWait() time.Duration {
+	_, rest, _ := strings.Cut(c.Path, "?")
+	query, _ := url.ParseQuery(rest)
+	wait, _ := time.ParseDuration(query.Get("wait"))
+	return max(wait, 0)
 }
 
 // usualWait returns how long a healthy node with the default configuration may hold the call, with a margin.

@@ -101,6 +101,22 @@ export interface NewMessage {
   [more: string]: any;
 }
 
+/** A message that is pinned for its person. */
+export interface Memory {
+  id: string;
+  text: string;
+  source: { session: string; message: string; role: "user" | "assistant"; at: string };
+  /** The model does not get it, because the person's memories exceed the limit. */
+  left_out?: boolean;
+}
+
+/** Whether an edge has a write. */
+export interface SiteCopy {
+  node: string;
+  site?: string;
+  state: "stored" | "not_yet" | "unknown";
+}
+
 /** Level is what durability can say. Only the answer to a write at level remote says "remote". */
 export interface Message<Level = "local" | "core"> extends NewMessage {
   id: string;
@@ -410,6 +426,13 @@ export class Client extends EventTarget {
    * With permitted, a token for some spaces erases in those. */
   eraseLabelEverywhere(label: string, options?: WriteOptions & { key?: string; permitted?: boolean }):
     Promise<{ id: string; spaces: Awaited<ReturnType<Client["eraseLabel"]>>[]; not_covered: string[] }>;
+  /** The memories of a person in a space, oldest first. The default person is the subject of the token. */
+  memories(options?: CallOptions & { user?: string; space?: string }): Promise<Memory[]>;
+  /** Removes the memory with this id. Its message stays. */
+  forget(memory: string, options?: CallOptions & { user?: string; space?: string }): Promise<void>;
+  /** Has the edge delete its copy of a space as soon as the core has all of it. It returns whether the copy was deleted within wait ms.
+   * If not, the edge deletes it later. */
+  endVisit(space: string, options?: CallOptions & { wait?: number }): Promise<boolean>;
   /** The sessions that wait for a person, oldest first, in all spaces that the token may read. count includes those beyond the limit. */
   waitingSessions(options?: CallOptions & { limit?: number }): Promise<{ waiting: WaitingSession[]; count: number; incomplete?: boolean }>;
   /** Makes any call of the API at the first node that can answer it. Only a GET and a call with a key are retried. JSON.parse gets the reviver. */
@@ -535,6 +558,11 @@ export class Session {
   editMessage(id: string, body: { content: Json; metadata?: Json }, options?: WriteOptions): Promise<Message>;
   /** Keeps a message in the history that a model gets, or takes that pin away. The token needs the role "system". */
   pin(id: string, pinned?: boolean, options?: WriteOptions): Promise<Message>;
+  /** Pins a message for its person: the model gets it in her other conversations in the space. */
+  remember(id: string, options?: CallOptions): Promise<Memory>;
+  /** Asks a core node which edges have a version, such as that of a message; default: all writes so far. It waits up to wait ms until
+   * each edge has it, or the edge with the name site. */
+  sites(options?: CallOptions & { version?: string; site?: string; wait?: number }): Promise<SiteCopy[]>;
   redact(id: string, options?: WriteOptions): Promise<Message>;
   move(to: "active" | "paused" | "ended" | "reopened", options?: WriteOptions): Promise<SessionDocument>;
   /** Takes away what the session has at this node. What others write at the same time stays. It waits behind the session's

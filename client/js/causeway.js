@@ -427,7 +427,7 @@ var Http = class {
    * @param {any} call
    * @returns {Promise<{ answer: any, version: string | null, shown: string | null, behind: boolean, notDurable: boolean }>}
    */
-  async json(attempt, { method, path, body, key, actor, durability, version: expected, brief, view, seen, after, age, reviver }) {
+  async json(attempt, { method, path, body, key, actor, durability, version: expected, brief, view, seen, after, age, reviver, passive }) {
     const headers = {
       "Content-Type": body && "application/json",
       ...ageHeaders(age),
@@ -436,7 +436,8 @@ var Http = class {
       "Causeway-Durability": durability,
       "If-Match": expected,
       "Causeway-Version": seen,
-      "Causeway-After": after
+      "Causeway-After": after,
+      "Causeway-Visit": passive && "none"
     };
     for (const name in headers) if (!headers[name]) delete headers[name];
     const query = brief ? "?brief=true" + (view ? "&" + view : "") : "";
@@ -520,6 +521,7 @@ function checkPath(address) {
 function random() {
   return Array.from(crypto.getRandomValues(new Uint8Array(16)), (b) => b.toString(16).padStart(2, "0")).join("");
 }
+var queryOf = (parameters) => `?${new URLSearchParams(Object.entries(parameters).filter(([, value]) => value !== void 0))}`;
 
 // src/failover.js
 var DOUBTED = 6;
@@ -1814,6 +1816,12 @@ var Session = class {
   pin(id, pinned = true, options) {
     return this.#write("edit", "PATCH", this.#path("messages", id), { pinned }, options);
   }
+  remember(id, options) {
+    return this.#client.call("POST", this.#path("memories"), { body: { message: id }, retries: true, ...options });
+  }
+  async sites({ version = void 0, site = void 0, wait = 0, ...options } = {}) {
+    return (await this.#client.call("GET", this.#path("status") + queryOf({ version, site, wait: `${wait}ms` }), options)).sites;
+  }
   message(id) {
     return this.#client.call("GET", this.#path("messages", id));
   }
@@ -1967,6 +1975,8 @@ var Client = class extends EventTarget {
   space;
   actor;
   historyBytes;
+  /** serve replaces it. It gives the path of the space whose visit the present call must not begin or renew. */
+  passivePath = () => "";
   #timeout;
   #nodes;
   #http;
@@ -2071,12 +2081,21 @@ var Client = class extends EventTarget {
     if (answer instanceof NotDurable) throw answer;
     return answer;
   }
+  async memories({ user = void 0, space = this.space, ...options } = {}) {
+    return (await this.call("GET", `${spacePath(space)}/memories${queryOf({ user })}`, options)).memories;
+  }
+  async forget(memory, { user = void 0, space = this.space, ...options } = {}) {
+    await this.call("DELETE", `${spacePath(space)}/memories/${encodeURIComponent(memory)}${queryOf({ user })}`, { retries: true, ...options });
+  }
+  async endVisit(space, { wait = 0, ...options } = {}) {
+    return (await this.call("DELETE", `${spacePath(space)}/visit?wait=${wait}ms`, { retries: true, ...options })).deleted;
+  }
   waitingSessions({ limit = void 0, ...options } = {}) {
     return this.call("GET", "/v1/waiting" + (limit === void 0 ? "" : `?limit=${limit}`), options);
   }
   /** @type {(method: string, path: string, options?: any) => Promise<any>} */
   async call(method, path, { body = void 0, timeout = this.#timeout, ...rest } = {}) {
-    const call = { method, path, body: body && JSON.stringify(body), actor: this.actor, timeout, ...rest };
+    const call = { method, path, body: body && JSON.stringify(body), actor: this.actor, timeout, ...this.#visitOf(path), ...rest };
     const subject = subjectOf(call), erasedBefore = method === "DELETE" && path === subject && this.#queue.now();
     try {
       const answer = await this.#calls.make(call);
@@ -2094,7 +2113,7 @@ var Client = class extends EventTarget {
       checkTimeout(timeout);
       signal?.throwIfAborted();
       const copies = { body: body && JSON.stringify(body), open: open && JSON.parse(JSON.stringify(open)) };
-      return this.#sender.take({ key: random(), actor: this.actor, ...rest, ...copies, nodes: this.#nodes.all }, { signal, timeout });
+      return this.#sender.take({ key: random(), actor: this.actor, ...this.#visitOf(rest.path), ...rest, ...copies, nodes: this.#nodes.all }, { signal, timeout });
     } catch (error) {
       return Promise.reject(error);
     }
@@ -2119,6 +2138,10 @@ var Client = class extends EventTarget {
     } finally {
       scope.end();
     }
+  }
+  #visitOf(path) {
+    const space = this.passivePath();
+    return space && path.startsWith(`${space}/`) ? { passive: true } : {};
   }
   #tell() {
     const state = [this.connected && this.node, this.#queue.changes, this.blocked?.message].join();

@@ -16,7 +16,7 @@ export const RESUMES = Symbol("resumes"); // a handler's default for the option 
 export const RETRY_PAUSE = 1_000; // ms
 const CLAIM_PAUSE = 2_000; // ms between the claims of an approved call, while the core is away
 
-export const gone = (error) => [...GONE, "session_ended", "message_not_found"].includes(codeOf(error));
+export const gone = (error) => [...GONE, "session_ended", "message_not_found", "space_not_found"].includes(codeOf(error));
 
 /**
  * The ids of the messages that a node lacked when it stored the last reply of a person. Such a message can be older than the reply,

@@ -22,7 +22,7 @@ export interface Turn {
 
 /** Times are in ms. */
 export interface ServeOptions {
-  /** Default: the client's space. */
+  /** A space, or a prefix such as "driver-*". Default: the client's space. */
   space?: string;
   /** A name that no other running agent has. Default: a random one. */
   name?: string;

@@ -6,6 +6,7 @@ import { Unavailable } from "./causeway.js";
 import { readHistory } from "./history.js";
 import { effect, openQuestions } from "./questions.js";
 import { CHECK_SPACE, Conversation, RESUMES, RETRY_PAUSE, gone, unsyncedAtReply } from "./serve-conversation.js";
+import { followPrefix } from "./serve-prefix.js";
 
 const MOST_CONVERSATIONS = 1024; // in memory; further changes wait at the node
 const LOOK_BACK = 7 * 24 * 3_600_000; // ms beyond maxAge, for questions that were asked while no agent ran
@@ -21,55 +22,95 @@ export const serve = async (client, handler, { space = client.space, name = `age
   if (!name) throw new TypeError("name is empty");
   if (label === "" || label && !label.includes("=")) throw new TypeError(`label is "${label}", want KEY=VALUE`);
   handler[CHECK_SPACE]?.(space);
-  await new Agent(client, { handler, space, name, label, concurrency, maxAge, grace, patience, resumes, onError }, signal).run();
+  await new Serving(client, { handler, space, name, label, concurrency, maxAge, grace, patience, resumes, onError }, signal).run();
 };
 
-class Agent {
-  listed = new Map(); // sessions that wait for a person, and when a question becomes overdue
-  #searches = []; // for the work that no change announces
+/** What the spaces of one serve share. */
+class Serving {
+  room = new Slots(MOST_CONVERSATIONS);
+  names = new Map(); // of nodes, by address
+  #tasks = new Set();
   #end = new AbortController();
   #failure;
-  #room = new Slots(MOST_CONVERSATIONS);
-  #active = new Map(); // by session: the conversation, and the promise of its end
-  #names = new Map(); // of nodes, by address
 
   constructor(client, settings, signal) {
     this.client = client;
     this.settings = settings;
     this.workers = new Slots(settings.concurrency);
     this.signal = AbortSignal.any([this.#end.signal, signal].filter(Boolean));
-    this.path = `/v1/spaces/${encodeURIComponent(settings.space)}`;
   }
 
   async run() {
-    await this.#follow().catch((error) => this.#fail(error));
+    const { space } = this.settings, agent = new Agent(this, space, Infinity);
+    const following = space.endsWith("*") ? followPrefix(this, agent, (name) => new Agent(this, name, 0)) : agent.follow();
+    await following.catch((error) => this.fail(error));
     this.#end.abort();
-    await Promise.all(this.#searches);
-    await Promise.all([...this.#active.values()].map(({ ended }) => ended));
+    while (this.#tasks.size) await Promise.all(this.#tasks);
     if (this.#failure) throw this.#failure;
   }
 
-  #fail(error) {
+  /** Has run wait for some work, whose failure ends the serving. */
+  start(work) {
+    const task = work.catch((error) => this.fail(error)).finally(() => this.#tasks.delete(task));
+    this.#tasks.add(task);
+  }
+
+  /** Calls a function once a second. */
+  async repeat(work) {
+    for (;;) {
+      await sleep(DUE_POLL, undefined, { signal: this.signal });
+      await work();
+    }
+  }
+
+  fail(error) {
     if (!this.signal.aborted) this.#failure = error;
     this.#end.abort();
   }
+}
 
-  async #follow() {
+class Agent {
+  listed = new Map(); // sessions that wait for a person, and when a question becomes overdue
+  active = new Map(); // conversations, by session
+  #serving;
+  #patience;
+
+  /** patience is for how many ms a read of the space waits for a node. */
+  constructor(serving, space, patience) {
+    [this.#serving, this.#patience] = [serving, patience];
+    [this.client, this.workers, this.signal] = [serving.client, serving.workers, serving.signal];
+    this.settings = { ...serving.settings, space };
+    this.path = `/v1/spaces/${encodeURIComponent(space)}`;
+  }
+
+  async follow() {
+    const since = await this.visitRecent();
+    this.#serving.start(this.visitOlder());
+    this.#serving.start(this.#serving.repeat(() => this.visitDue()));
+    for await (const { change } of this.client.follow({ space: this.settings.space, since, signal: this.signal })) await this.take(change);
+  }
+
+  async take(change) {
+    const does = change && effect(change);
+    if (does === "opens" || does && (this.active.has(change.session) || this.listed.has(change.session))) await this.#visit(change.session);
+  }
+
+  read(path) { return this.call("GET", path, {}, this.#patience); }
+
+  /** Visits the sessions that may have an open question, and returns the version to follow from. */
+  async visitRecent() {
+    await this.read(`${this.path}/sessions?limit=1&missing=mark`); // fetches the space
     // The version is read before the list, so that no question falls between the list and the changes.
-    const { version: since } = await this.call("GET", `${this.path}/digest?limit=1`, {}, Infinity);
+    const { version } = await this.read(`${this.path}/digest?limit=1`);
     for await (const { id } of this.#sessions(this.settings.label, this.settings.maxAge)) await this.#visit(id);
-    this.#searches = [this.#visitOlder(), this.#visitDue()].map((search) => search.catch((error) => this.#fail(error)));
-    for await (const { change } of this.client.follow({ space: this.settings.space, since, signal: this.signal })) {
-      const does = change && effect(change);
-      if (does === "opens" || does && (this.#active.has(change.session) || this.listed.has(change.session))) await this.#visit(change.session);
-    }
+    return version;
   }
 
   /** The sessions that were written to within so many ms. */
   async *#sessions(label, within = Infinity) {
     const oldest = Date.now() - within;
     for (const query = new URLSearchParams({ missing: "mark", ...(label && { label }) }); ;) {
-      const { sessions, next } = await this.call("GET", `${this.path}/sessions?${query}`, {}, Infinity);
+      const { sessions, next } = await this.read(`${this.path}/sessions?${query}`);
       for (const document of sessions) {
         if (Date.parse(document.updated_at) < oldest || this.signal.aborted) return;
         yield document;
@@ -80,7 +121,7 @@ class Agent {
   }
 
   /** Reads one session at a time, so that new questions do not wait. */
-  async #visitOlder() {
+  async visitOlder() {
     const { label, maxAge, resumes, onError } = this.settings;
     try {
       for (const waiting of [...resumes ? ["waiting.approval=yes"] : [], "waiting.failed=yes", "waiting.handoff=yes"]) {
@@ -103,29 +144,27 @@ class Agent {
     }
   }
 
-  async #visitDue() {
-    for (;;) {
-      await sleep(DUE_POLL, undefined, { signal: this.signal });
-      for (const [id, due] of [...this.listed]) if (due < Date.now()) await this.#visit(id);
-    }
+  async visitDue() {
+    for (const [id, due] of [...this.listed]) if (due < Date.now()) await this.#visit(id);
   }
 
   async #visit(id) {
-    if (this.#active.has(id)) return this.#active.get(id).conversation.wake();
-    await this.#room.take();
-    if (this.#active.has(id)) { // another caller was faster
-      this.#room.give();
+    if (this.active.has(id)) return this.active.get(id).wake();
+    await this.#serving.room.take();
+    if (this.active.has(id)) { // another caller was faster
+      this.#serving.room.give();
       return this.#visit(id);
     }
     const conversation = new Conversation(this, id);
-    this.#active.set(id, { conversation, ended: this.#attend(id, conversation) });
+    this.active.set(id, conversation);
+    this.#serving.start(this.#attend(id, conversation));
   }
 
   async #attend(id, conversation) {
-    do await conversation.run().catch((error) => this.#fail(error));
+    do await conversation.run().catch((error) => this.#serving.fail(error));
     while (conversation.changed && !this.signal.aborted);
-    this.#active.delete(id);
-    this.#room.give();
+    this.active.delete(id);
+    this.#serving.room.give();
   }
 
   /** Makes a call, and tries again for some ms while no node answers. Unlike a queued write, it ends with the agent. */
@@ -147,11 +186,11 @@ class Agent {
   }
 
   async isHere(origin) {
-    if (!this.#names.has(this.client.node)) {
+    if (!this.#serving.names.has(this.client.node)) {
       const { node } = await this.call("GET", "/v1/identity");
-      this.#names.set(this.client.node, node);
+      this.#serving.names.set(this.client.node, node);
     }
-    return origin.split("~")[0] === this.#names.get(this.client.node);
+    return origin.split("~")[0] === this.#serving.names.get(this.client.node);
   }
 }
 

@@ -66,6 +66,7 @@ func TestConsoleApprovals(t *testing.T) {
 		{"the conversation shows the decisions of two sites", approver.decidesInConversation},
 		{"token and state limit what is offered", approver.isOfferedWhatIsAllowed},
 		{"a message is pinned and unpinned", approver.pinsMessage},
+		{"a message is remembered for its person, and forgotten", approver.remembersMessage},
 	} {
 		passed := t.Run(c.name, func(t *testing.T) {
 			a.operator = operator{chatter{page, t}}
@@ -333,4 +334,27 @@ func (a approver) pinsMessage() {
 	isPinned(false)
 	a.Eval(`[...document.querySelectorAll("article button[type=button]")].at(-1).click()`)
 	a.sees("“Pin a message” in pins was refused", "pinned content")
+}
+
+func (a approver) remembersMessage() {
+	for _, id := range []string{"monday", "tuesday"} {
+		a.call("agent", "POST", a.edge, "", `{"id": "`+id+`", "labels": {"user": "ann"}}`, nil)
+	}
+	a.call("agent", "POST", a.edge, "/monday/messages", `{"role": "user", "content": "I am allergic to <b>wasps</b>."}`, nil)
+	a.opens("rita", "session/default/monday")
+	a.sees("allergic")
+	a.offers("article button[type=button]", "")
+	a.opens("sue", "session/default/monday")
+	a.presses("Remember")
+	a.sees("Remembered of ann", "· remembered")
+	a.KeepPicture("-remembered")
+	a.opens("sue", "session/default/tuesday")
+	a.sees("I am allergic to <b>wasps</b>.")
+	a.presses("Forget")
+	a.Until(`!document.querySelector(".memories")`)
+
+	// Only a core node knows which sites have a conversation.
+	a.edge = a.core
+	a.opens("sue", "session/default/monday")
+	a.sees("Stored at edge-1, edge-2")
 }

@@ -4,7 +4,7 @@ import { download, upload } from "./files.js";
 import { follow } from "./follow.js";
 import { Http } from "./http.js";
 import { Nodes } from "./nodes.js";
-import { checkPath, followedPath, random, sessionPath, subjectOf } from "./paths.js";
+import { checkPath, followedPath, queryOf, random, sessionPath, spacePath, subjectOf } from "./paths.js";
 import { Queue } from "./queue.js";
 import { Sender } from "./sender.js";
 import { Session } from "./session.js";
@@ -18,6 +18,8 @@ export class Client extends EventTarget {
   space;
   actor;
   historyBytes;
+  /** serve replaces it. It gives the path of the space whose visit the present call must not begin or renew. */
+  passivePath = () => "";
   #timeout;
   #nodes;
   #http;
@@ -107,13 +109,25 @@ export class Client extends EventTarget {
     return answer;
   }
 
+  async memories({ user = undefined, space = this.space, ...options } = {}) {
+    return (await this.call("GET", `${spacePath(space)}/memories${queryOf({ user })}`, options)).memories;
+  }
+
+  async forget(memory, { user = undefined, space = this.space, ...options } = {}) {
+    await this.call("DELETE", `${spacePath(space)}/memories/${encodeURIComponent(memory)}${queryOf({ user })}`, { retries: true, ...options });
+  }
+
+  async endVisit(space, { wait = 0, ...options } = {}) {
+    return (await this.call("DELETE", `${spacePath(space)}/visit?wait=${wait}ms`, { retries: true, ...options })).deleted;
+  }
+
   waitingSessions({ limit = undefined, ...options } = {}) {
     return this.call("GET", "/v1/waiting" + (limit === undefined ? "" : `?limit=${limit}`), options);
   }
 
   /** @type {(method: string, path: string, options?: any) => Promise<any>} */
   async call(method, path, { body = undefined, timeout = this.#timeout, ...rest } = {}) {
-    const call = { method, path, body: body && JSON.stringify(body), actor: this.actor, timeout, ...rest };
+    const call = { method, path, body: body && JSON.stringify(body), actor: this.actor, timeout, ...this.#visitOf(path), ...rest };
     const subject = subjectOf(call), erasedBefore = method === "DELETE" && path === subject && this.#queue.now();
     try {
       const answer = await this.#calls.make(call);
@@ -132,7 +146,7 @@ export class Client extends EventTarget {
       checkTimeout(timeout);
       signal?.throwIfAborted();
       const copies = { body: body && JSON.stringify(body), open: open && JSON.parse(JSON.stringify(open)) };
-      return this.#sender.take({ key: random(), actor: this.actor, ...rest, ...copies, nodes: this.#nodes.all }, { signal, timeout });
+      return this.#sender.take({ key: random(), actor: this.actor, ...this.#visitOf(rest.path), ...rest, ...copies, nodes: this.#nodes.all }, { signal, timeout });
     } catch (error) {
       return Promise.reject(error);
     }
@@ -156,6 +170,11 @@ export class Client extends EventTarget {
     } finally {
       scope.end();
     }
+  }
+
+  #visitOf(path) {
+    const space = this.passivePath();
+    return space && path.startsWith(`${space}/`) ? { passive: true } : {};
   }
 
   #tell() {

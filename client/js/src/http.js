@@ -83,9 +83,10 @@ export class Http {
    * @param {any} call
    * @returns {Promise<{ answer: any, version: string | null, shown: string | null, behind: boolean, notDurable: boolean }>}
    */
-  async json(attempt, { method, path, body, key, actor, durability, version: expected, brief, view, seen, after, age, reviver }) {
+  async json(attempt, { method, path, body, key, actor, durability, version: expected, brief, view, seen, after, age, reviver, passive }) {
     const headers = { "Content-Type": body && "application/json", ...ageHeaders(age), "Idempotency-Key": key,
-      "Causeway-Actor": actor && bytes(actor), "Causeway-Durability": durability, "If-Match": expected, "Causeway-Version": seen, "Causeway-After": after };
+      "Causeway-Actor": actor && bytes(actor), "Causeway-Durability": durability, "If-Match": expected, "Causeway-Version": seen, "Causeway-After": after,
+      "Causeway-Visit": passive && "none" };
     for (const name in headers) if (!headers[name]) delete headers[name];
     const query = brief ? "?brief=true" + (view ? "&" + view : "") : "";
     const { response, parts } = await this.#request(attempt, { method, path: path + query, headers, body });

@@ -23,3 +23,6 @@ export function checkPath(address) {
 export function random() {
   return Array.from(crypto.getRandomValues(new Uint8Array(16)), (b) => b.toString(16).padStart(2, "0")).join("");
 }
+
+/** A query without the parameters that are undefined. @type {(parameters: Record<string, string | undefined>) => string} */
+export const queryOf = (parameters) => `?${new URLSearchParams(Object.entries(parameters).filter(([, value]) => value !== undefined))}`;

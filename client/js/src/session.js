@@ -2,7 +2,7 @@ import { checkWithin } from "../within.js";
 import { Answer } from "./answer.js";
 import { retrying, takeovers, unanswered } from "./documents.js";
 import { ViewFailed } from "./errors.js";
-import { random, sessionsPath } from "./paths.js";
+import { queryOf, random, sessionsPath } from "./paths.js";
 import { applyEdits } from "./text.js";
 
 const warned = new Set(); // codes of the refusals that are logged only once
@@ -62,6 +62,10 @@ export class Session {
 
   editMessage(id, body, options) { return this.#write("edit", "PATCH", this.#path("messages", id), body, options); }
   pin(id, pinned = true, options) { return this.#write("edit", "PATCH", this.#path("messages", id), { pinned }, options); }
+  remember(id, options) { return this.#client.call("POST", this.#path("memories"), { body: { message: id }, retries: true, ...options }); }
+  async sites({ version = undefined, site = undefined, wait = 0, ...options } = {}) {
+    return (await this.#client.call("GET", this.#path("status") + queryOf({ version, site, wait: `${wait}ms` }), options)).sites;
+  }
   message(id) { return this.#client.call("GET", this.#path("messages", id)); }
   redact(id, options) { return this.#write("redact", "DELETE", this.#path("messages", id), undefined, options); }
   move(to, options) { return this.#write("move", "POST", this.#path("transitions"), { to }, options); }

@@ -19,6 +19,7 @@ from ._delivery import Sent
 from ._errors import CausewayError, OutboxFull, Problem, Stopped, Unreachable, ViewFailed
 from ._missing import incomplete
 from ._outbox import AsyncOutbox, Outbox
+from ._people import Memory, SiteCopy
 from ._refusals import Refusal
 from ._search import SearchHit, SearchNeighbour, SearchPage
 from ._session import apply_edits
@@ -58,6 +59,7 @@ __all__ = [
     "FilePart",
     "Heard",
     "LabelErased",
+    "Memory",
     "Message",
     "ModelPage",
     "NewMessage",
@@ -72,6 +74,7 @@ __all__ = [
     "Sent",
     "Session",
     "Signal",
+    "SiteCopy",
     "Stopped",
     "Text",
     "TextEdit",

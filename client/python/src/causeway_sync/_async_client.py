@@ -5,14 +5,16 @@ import os
 from collections.abc import AsyncIterator, Awaitable, Callable, Mapping
 from typing import Any, Literal, Self, Unpack
 
-from . import _http
+from . import _http, _people
 from ._async_session import AsyncSession
 from ._async_transport import AsyncTransport
 from ._core import Call
 from ._follow import Follower
 from ._kept import HISTORY_BYTES
+from ._people import Memory
 from ._search import SearchOptions, SearchPage, search_body
 from ._serve import Agent
+from ._serve_spaces import serve_until
 from ._session import SessionCalls, decoded, erase_by_label, path_of, sessions_call, with_query
 from ._turn import AsyncTurn, ServeOptions, Settings
 from ._types import Change, Document, ErasedEverywhere, LabelErased
@@ -116,6 +118,21 @@ class AsyncClient(AsyncTransport):
         done: ErasedEverywhere = await self._run(erase_by_label(self._core, None, label))
         return done
 
+    async def memories(self, user: str | None = None, space: str | None = None) -> list[Memory]:
+        """The memories of a person in a space, oldest first. The default person is the subject of the token."""
+        return await self._run(_people.memories(self._core, self._core.space_or(space), user))
+
+    async def forget(self, memory: str, user: str | None = None, space: str | None = None) -> None:
+        """Removes the memory with this id. Its message stays."""
+        await self._run(_people.forget(self._core, self._core.space_or(space), user, memory))
+
+    async def end_visit(self, space: str, *, wait: float = 0) -> bool:
+        """Has the edge delete its copy of a space as soon as the core has all of it.
+
+        It returns whether the copy was deleted within ``wait`` seconds. If not, the edge deletes it later.
+        """
+        return await self._run(_people.end_visit(self._core, space, wait))
+
     async def waiting_sessions(self, *, limit: int | None = None) -> WaitingPage:
         """The sessions that wait for a person, oldest first, in all spaces that the token may read."""
         page: WaitingPage = await self.call("GET", with_query("/v1/waiting", {"limit": limit}))
@@ -135,7 +152,7 @@ class AsyncClient(AsyncTransport):
         """`Client.serve` with tasks for threads. A handler whose answer is no longer wanted is cancelled."""
         options.setdefault("space", self._core.space)
         options.setdefault("resumes", hasattr(type(handler), "_resumes"))
-        await Agent(self, handler, Settings(**options)).run_until(stop or asyncio.Event())
+        await serve_until(Agent(self, handler, Settings(**options)), stop or asyncio.Event())
 
     async def call(
         self, method: str, path: str, body: Any = None, *, key: str = "", headers: Mapping[str, str] | None = None

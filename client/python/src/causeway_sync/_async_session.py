@@ -3,12 +3,13 @@
 from collections.abc import AsyncIterator, Mapping, Sequence
 from typing import Any, Literal
 
-from . import _approvals, _history, _takeover, _waiting
+from . import _approvals, _history, _people, _takeover, _waiting
 from ._answer import AsyncAnswer
 from ._approvals import Approval, State, Verdict
 from ._async_transport import AsyncTransport
 from ._core import NotDurable, Steps
 from ._follow import Follower
+from ._people import Memory, SiteCopy
 from ._session import SessionCalls, view_query
 from ._types import (
     Api,
@@ -34,6 +35,10 @@ class AsyncSession:
     @property
     def id(self) -> str:
         return self._calls.id
+
+    @property
+    def space(self) -> str:
+        return self._calls.space
 
     async def open(
         self,
@@ -98,6 +103,12 @@ class AsyncSession:
 
     async def pin(self, message: str, pinned: bool = True) -> Message:
         return await self._run(self._calls.ask("PATCH", "messages", message, body={"pinned": pinned}))
+
+    async def remember(self, message: str) -> Memory:
+        return await self._run(self._calls.ask("POST", "memories", body={"message": message}))
+
+    async def sites(self, version: str | None = None, *, site: str | None = None, wait: float = 0) -> list[SiteCopy]:
+        return await self._run(_people.sites(self._calls, version, site, wait))
 
     async def clear(self) -> Document:
         return await self._run(self._calls.clear())

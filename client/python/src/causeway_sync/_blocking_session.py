@@ -3,12 +3,13 @@
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, Literal
 
-from . import _approvals, _history, _takeover, _waiting
+from . import _approvals, _history, _people, _takeover, _waiting
 from ._answer import Answer
 from ._approvals import Approval, State, Verdict
 from ._blocking_transport import BlockingTransport
 from ._core import NotDurable, Steps
 from ._follow import Follower
+from ._people import Memory, SiteCopy
 from ._session import SessionCalls, view_query
 from ._types import (
     Api,
@@ -34,6 +35,10 @@ class Session:
     @property
     def id(self) -> str:
         return self._calls.id
+
+    @property
+    def space(self) -> str:
+        return self._calls.space
 
     def open(
         self,
@@ -121,6 +126,17 @@ class Session:
     def pin(self, message: str, pinned: bool = True) -> Message:
         """Keeps a message in the history that a model gets, or takes that pin away. It needs the role "system"."""
         return self._run(self._calls.ask("PATCH", "messages", message, body={"pinned": pinned}))
+
+    def remember(self, message: str) -> Memory:
+        """Pins the message with this id for its person: the model gets it in her other conversations in the space."""
+        return self._run(self._calls.ask("POST", "memories", body={"message": message}))
+
+    def sites(self, version: str | None = None, *, site: str | None = None, wait: float = 0) -> list[SiteCopy]:
+        """Asks a core node which edges have a version, such as that of a message. Default: all writes so far.
+
+        It waits up to ``wait`` seconds until each edge has it, or the edge with the name ``site``.
+        """
+        return self._run(_people.sites(self._calls, version, site, wait))
 
     def clear(self) -> Document:
         """Removes the messages, context and texts that the node has. What other sites write meanwhile stays."""

@@ -6,9 +6,10 @@ import os
 import threading
 from collections.abc import Callable, Iterator, Mapping
 from concurrent.futures import ThreadPoolExecutor
+from contextvars import copy_context
 from typing import Any, Literal, Self, Unpack
 
-from . import _http
+from . import _http, _people
 from ._async_client import AsyncClient
 from ._async_transport import AsyncTransport
 from ._blocking_session import Session
@@ -16,8 +17,10 @@ from ._blocking_transport import BlockingTransport
 from ._core import Call
 from ._follow import Follower
 from ._kept import HISTORY_BYTES
+from ._people import Memory
 from ._search import SearchOptions, SearchPage, search_body
 from ._serve import Agent, check_space
+from ._serve_spaces import serve_until
 from ._session import SessionCalls, decoded, erase_by_label, path_of, sessions_call, with_query
 from ._turn import THREADS, AsyncTurn, ServeOptions, Settings, Turn, run_handler
 from ._types import Change, Document, ErasedEverywhere, LabelErased
@@ -110,6 +113,21 @@ class Client(BlockingTransport):
         done: ErasedEverywhere = self._run(erase_by_label(self._core, None, label))
         return done
 
+    def memories(self, user: str | None = None, space: str | None = None) -> list[Memory]:
+        """The memories of a person in a space, oldest first. The default person is the subject of the token."""
+        return self._run(_people.memories(self._core, self._core.space_or(space), user))
+
+    def forget(self, memory: str, user: str | None = None, space: str | None = None) -> None:
+        """Removes the memory with this id. Its message stays."""
+        self._run(_people.forget(self._core, self._core.space_or(space), user, memory))
+
+    def end_visit(self, space: str, *, wait: float = 0) -> bool:
+        """Has the edge delete its copy of a space as soon as the core has all of it.
+
+        It returns whether the copy was deleted within ``wait`` seconds. If not, the edge deletes it later.
+        """
+        return self._run(_people.end_visit(self._core, space, wait))
+
     def waiting_sessions(self, *, limit: int | None = None) -> WaitingPage:
         """The sessions that wait for a person, oldest first, in all spaces that the token may read."""
         page: WaitingPage = self.call("GET", with_query("/v1/waiting", {"limit": limit}))
@@ -129,7 +147,8 @@ class Client(BlockingTransport):
         """Calls the handler, in a thread, for each question in a space that no other agent answers.
 
         The answer is the string that the handler returns, or else what it gave to ``turn.write``. The call returns
-        when ``stop`` is set. docs/reference/clients.md has the rules and the options.
+        when ``stop`` is set. ``space`` may be a prefix, such as "driver-*". docs/reference/clients.md has the rules
+        and the options.
         """
         twin = AsyncClient.__new__(AsyncClient)
         AsyncTransport.__init__(twin, self._setup)
@@ -155,14 +174,14 @@ async def serve_threads(
     loop = asyncio.get_running_loop()
 
     async def in_thread(given: AsyncTurn) -> str | None:
-        session = client.session(given.session.id, space=settings.space, actor=settings.name)
+        session = client.session(given.session.id, space=given.session.space, actor=settings.name)
         session._calls.answering = given.id
 
         def write(words: str) -> None:
             loop.call_soon_threadsafe(given._write, words)
 
         turn = Turn(given.question, given.document, given.id, given.attempt, write, session, approvals=given.approvals)
-        running = loop.run_in_executor(threads, run_handler, handler, turn)
+        running = loop.run_in_executor(threads, copy_context().run, run_handler, handler, turn)
         try:
             await asyncio.wait([running])
         finally:
@@ -172,4 +191,4 @@ async def serve_threads(
 
     with ThreadPoolExecutor(settings.concurrency) as threads:
         async with twin:
-            await Agent(twin, in_thread, settings).run_until(stop)
+            await serve_until(Agent(twin, in_thread, settings), stop)

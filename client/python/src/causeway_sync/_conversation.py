@@ -351,4 +351,4 @@ def holder(tool: Tool) -> tuple[str, str]:
 
 
 def gone(error: CausewayError) -> bool:
-    return isinstance(error, Problem) and error.code in GONE
+    return isinstance(error, Problem) and (error.code in GONE or error.code == "space_not_found")  # a visit has ended

@@ -11,6 +11,7 @@ import random
 import re
 import secrets
 from collections.abc import Awaitable, Callable, Generator, Mapping, Sequence
+from contextvars import ContextVar
 from dataclasses import dataclass, field, replace
 from functools import lru_cache
 from typing import Any, Protocol
@@ -38,6 +39,9 @@ TOKEN_ROUNDS = 200  # that follow and serve wait for a new token: about five min
 RETURN_AFTER = 30.0  # seconds after which the first node is used again
 UNSENDABLE = re.compile(r"[\x00-\x08\x0a-\x1f\x7f\ud800-\udfff]|^[ \t]|[ \t]$")  # in the value of a header
 NO_NAME = re.compile(r"/(\.|%2[eE]){0,2}(/|\Z)")  # in a path
+
+passive_path: ContextVar[str] = ContextVar("passive_path", default="")
+"""The path of the space that ``serve`` works on for a prefix. Requests below it neither begin nor renew a visit."""
 
 
 def check_path(path: str) -> None:
@@ -135,6 +139,8 @@ class Ask:
             found["Causeway-Version"] = call.seen.version_for(self.node)
         if call.sightings and call.method != "GET":
             found["Causeway-After"] = call.sightings.header(self.node)
+        if (space := passive_path.get()) and call.path.startswith(space + "/"):
+            found["Causeway-Visit"] = "none"
         return {name: value for name, value in found.items() if value}
 
 

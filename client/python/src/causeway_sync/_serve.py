@@ -1,10 +1,11 @@
 """Finds the conversations of a space that may need an answer, and gives each a task. See docs/develop/serving.md."""
 
 import asyncio
+import copy
 import math
-import threading
 import time
 from collections.abc import AsyncIterator, Awaitable, Callable
+from dataclasses import replace
 from typing import Any, Protocol
 
 from ._agenda import WINDOW
@@ -23,7 +24,6 @@ from ._unsynced import unsynced_at_reply
 MOST_CONVERSATIONS = 1024  # in memory; further changes wait at the node
 LOOK_BACK = 7 * 24 * 3600  # seconds beyond max_age, for questions that were asked while no agent ran
 DUE_POLL = 1.0  # seconds
-STOP_POLL = 0.1  # seconds between looks at the event that stops the agent, which may be a thread's
 
 
 class AgentClient(Protocol):
@@ -59,37 +59,30 @@ class Agent:
         self.active: dict[str, Conversation] = {}
         self.listed: dict[str, float] = {}  # sessions that wait for a person, and when a question becomes overdue
         self.names: dict[str, str] = {}  # of nodes, by address
+        self.rounds: int | None = None  # for which a read asks the nodes; None: an agent may start before its node
 
-    async def run_until(self, stop: threading.Event | asyncio.Event) -> None:
-        serving = asyncio.create_task(self.run())
-        try:
-            while not serving.done() and not stop.is_set():
-                await asyncio.wait([serving], timeout=STOP_POLL)
-        finally:
-            serving.cancel()
-            await asyncio.wait([serving])
-        if not serving.cancelled():
-            serving.result()
+    def for_space(self, space: str) -> Agent:
+        """An agent for one space of a prefix. It shares the workers, and no read of it waits for a node."""
+        other = copy.copy(self)
+        other.settings, other.active, other.listed, other.rounds = replace(self.settings, space=space), {}, {}, 1
+        return other
 
     async def run(self) -> None:
-        space = self.settings.space
-        # The version is read before the list, so that no question falls between the list and the changes.
-        since = (await self.read(Call("GET", path_of(space, "", "digest") + "?limit=1")))["version"]
-        try:
-            async with self.tasks:
-                await self.visit_recent()
-                self.tasks.create_task(self.visit_older())
-                self.tasks.create_task(self.visit_due())
-                async for change in self.client.follow(space, since):
-                    does = effect(change)
-                    if does == "opens" or (does and self.attends(change["session"])):
-                        await self.visit(change["session"])
-        except ExceptionGroup as group:
-            raise group.exceptions[0] from None
+        async with self.tasks:
+            since = await self.visit_recent()
+            self.tasks.create_task(self.visit_older())
+            self.tasks.create_task(self.watch_due())
+            async for change in self.client.follow(self.settings.space, since):
+                await self.take(change)
+
+    async def take(self, change: Change) -> None:
+        does = effect(change)
+        if does == "opens" or (does and self.attends(change["session"])):
+            await self.visit(change["session"])
 
     async def read(self, call: Call) -> Any:
-        """Waits for a node however long it takes: an agent may start before its node."""
-        return (await self.client._run(self.client._core.call(call, forever=True))).value
+        steps = self.client._core.call(call, forever=not self.rounds, rounds=self.rounds)
+        return (await self.client._run(steps)).value
 
     async def sessions(self, label: str | None, within: float = math.inf) -> AsyncIterator[Document]:
         """The sessions that were written to within so many seconds."""
@@ -103,9 +96,15 @@ class Agent:
             if not (after := page.get("next")):
                 return
 
-    async def visit_recent(self) -> None:
+    async def visit_recent(self) -> str:
+        """Visits the sessions that may have an open question, and returns the version to follow from."""
+        space = self.settings.space
+        await self.read(Call("GET", path_of(space, "", "sessions") + "?limit=1&missing=mark"))  # fetches the space
+        # The version is read before the list, so that no question falls between the list and the changes.
+        since: str = (await self.read(Call("GET", path_of(space, "", "digest") + "?limit=1")))["version"]
         async for document in self.sessions(self.settings.label, self.settings.max_age):
             await self.visit(document["id"])
+        return since
 
     async def visit_older(self) -> None:
         """Reads one session at a time, so that new questions do not wait."""
@@ -129,11 +128,14 @@ class Agent:
         except CausewayError as error:
             return not gone(error)  # the visit tries again, and reports the error
 
-    async def visit_due(self) -> None:
+    async def watch_due(self) -> None:
         while True:
             await asyncio.sleep(DUE_POLL)
-            for id in [id for id, due in self.listed.items() if due < time.time()]:
-                await self.visit(id)
+            await self.visit_due()
+
+    async def visit_due(self) -> None:
+        for id in [id for id, due in self.listed.items() if due < time.time()]:
+            await self.visit(id)
 
     def session(self, id: str) -> AsyncSession:
         return self.client.session(id, space=self.settings.space, actor=self.settings.name)

@@ -60,6 +60,7 @@ export function drawMessage(message, results, talk) {
       {},
       author(message),
       talk.pins.drawMark(message, talk.about.state),
+      talk.memories.drawMark(message),
       explain &&
         explain.why !== "first" && [
           " · ",

@@ -8,6 +8,7 @@ import { isErased } from "./erased.js";
 import { fork } from "./forks.js";
 import { labelEditor } from "./labels.js";
 import { arrange, withSaid } from "./lines.js";
+import { Memories } from "./memories.js";
 import { Pins } from "./pins.js";
 import { settlement } from "./settle.js";
 import { disputes, h, labels, messageCount, moment, plain, plural, since, span, titleOf } from "./ui.js";
@@ -18,6 +19,15 @@ const MOST = 500; // that are fetched again after a change
 
 const toEnd = () => scrollTo(0, document.body.scrollHeight);
 
+const SITE_STATES = { stored: "Stored at", not_yet: "Not yet at", unknown: "Unknown at" };
+
+/** At a core node: which edges have all of the conversation. @param {import("./causeway.js").SiteCopy[]} sites */
+function drawSites(sites = []) {
+  const byState = Object.groupBy(sites, ({ state }) => state);
+  const parts = Object.entries(SITE_STATES).flatMap(([state, words]) => (byState[state] ? `${words} ${byState[state].map(({ node }) => node).join(", ")}` : []));
+  return parts.length > 0 && h("p", { key: "sites", className: "soft sites" }, parts.join(" · "));
+}
+
 export class Talk {
   drawsOutbox = true; // in the bar, which stays in view
   about; // the session; undefined until it was read
@@ -26,6 +36,7 @@ export class Talk {
   attachments;
   approvals = [];
   pins;
+  memories;
   why = new Set(); // messages of which people want to know why they stand there
   #app;
   #session;
@@ -57,6 +68,7 @@ export class Talk {
     this.#desk = new Desk(app, this.#session, () => this.changed(), () => this.#messages.at(-1)?.id);
     this.#cards = new Approvals(app, () => this.changed());
     this.pins = new Pins(app, this.#session, () => this.changed());
+    this.memories = new Memories(app, this.#session, () => this.changed());
   }
 
   /** Makes the next look read the conversation again. */
@@ -73,7 +85,7 @@ export class Talk {
   #forget() {
     this.close();
     this.#erased = true;
-    this.about = this.#desk = this.pins = undefined;
+    this.about = this.#desk = this.pins = this.memories = undefined;
     [this.#messages, this.calls, this.approvals] = [[], [], []];
     for (const held of [this.#texts, this.#saying, this.#disputed]) held.clear();
     this.#app.drafts.drop(this.#session);
@@ -117,10 +129,12 @@ export class Talk {
     const waits = this.unsent?.backlog || this.#messages.some(({ durability }) => durability === "local");
     // Files arrive without a change.
     const lacks = [this.about, ...this.#messages].some((item) => item?.missing_files) || this.approvals.some(lacksValue);
-    if (this.#erased || (!this.#moved && !waits && !lacks)) return;
+    const isStale = this.#moved || waits || lacks;
+    if (this.#erased || (!isStale && !this.unsent?.sites?.some(({ state }) => state !== "stored"))) return;
     this.#moved = false;
     try {
-      await this.#load();
+      if (isStale) await this.#load();
+      else this.unsent = await this.#app.ask(`${this.#path}/status`); // no event says that an edge has a message
     } catch (error) {
       this.#moved = true;
       if (error.code !== "session_erased") throw error;
@@ -146,7 +160,7 @@ export class Talk {
     [this.#messages, this.#disputed] = [messages, disputed];
     for (const { id } of messages) this.#saying.delete(id);
     for (const name of this.#texts.keys()) if (!about.texts?.includes(name)) this.#texts.delete(name); // it was cleared
-    await Promise.all([this.pins.look(messages), ...[...this.#texts.keys()].map((name) => this.#readText(name))]);
+    await Promise.all([this.pins.look(messages), this.memories.look(about), ...[...this.#texts.keys()].map((name) => this.#readText(name))]);
   }
 
   /** Reads the end of the conversation, or what stands around the message that was found. */
@@ -244,6 +258,7 @@ export class Talk {
       this.#head(),
       rights.label && labelEditor(about.labels, (patch) => this.#label(patch)),
       disputes(about).map((conflict) => drawConflict(conflict, about.context, (one, choice, text) => this.#choose(one, choice, text, rights))),
+      this.memories.drawList(),
       this.#earlier && this.#app.button("Earlier messages", () => this.#back()),
       (this.#earlier || this.#later) && this.pins.drawList(this.#messages, about.state),
       this.#otherApprovals(),
@@ -282,6 +297,7 @@ export class Talk {
         drawReasons(reasonsOf(about), this.approvals),
         labels(about.labels, true),
       ),
+      drawSites(unsent.sites),
       waits &&
         h(
           "p",
