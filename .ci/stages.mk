@@ -58,11 +58,11 @@ stress: build $(if $(filter-out 0,$(FULL)),test-packages)
 
 ASSISTANT := examples/assistant integrations/assistant
 
-# python: ruff and mypy on the Python client, its adapters, the assistant and the judge (needs Python 3.14).
+# python: ruff and mypy on the Python client, its adapters, the examples and the judge (needs Python 3.14).
 python: client/python/.venv integrations/assistant/.venv
-	client/python/.venv/bin/ruff check -q client/python integrations/python integrations/langgraph integrations/learning integrations/models integrations/openai integrations/llama judge .ci/docs $(ASSISTANT)
-	client/python/.venv/bin/ruff format -q --check client/python integrations/python integrations/langgraph integrations/learning integrations/models integrations/openai integrations/llama judge .ci/docs $(ASSISTANT)
-	integrations/assistant/.venv/bin/mypy --config-file integrations/assistant/mypy.ini client/python/src integrations/python/bench_sessions.py judge/agents/programs $(ASSISTANT)
+	client/python/.venv/bin/ruff check -q client/python integrations/python integrations/langgraph integrations/learning integrations/models integrations/openai integrations/llama judge .ci/docs examples/vans $(ASSISTANT)
+	client/python/.venv/bin/ruff format -q --check client/python integrations/python integrations/langgraph integrations/learning integrations/models integrations/openai integrations/llama judge .ci/docs examples/vans $(ASSISTANT)
+	integrations/assistant/.venv/bin/mypy --config-file integrations/assistant/mypy.ini client/python/src integrations/python/bench_sessions.py judge/agents/programs examples/vans $(ASSISTANT)
 	client/python/.venv/bin/mypy --config-file judge/pyproject.toml judge
 
 # integrations: tests with large programs of other projects: Kafka, Dapr, Redis clients, proxies (needs root, npm,

@@ -66,6 +66,8 @@ func benchmarks() []benchmark {
 		{"catch-up", measureCatchUp},
 		{"frames", measureFrames},
 		{"fleet", measureFleet},
+		{"shifts", measureShifts},
+		{"memories", measureMemories},
 		{"idle", measureIdle},
 		{"light", measureLight},
 		{"regions", measureRegions},

@@ -44,6 +44,7 @@ type sharer struct {
 	secure  bool          // it has a certificate
 	packed  bool          // the core node packs its frames
 	stored  uint64        // number of its last frame in the stream
+	asked   uint64        // attaches so far
 }
 
 func sharerName(i int) string { return fmt.Sprint("till-", i) }
@@ -115,7 +116,8 @@ func (s *sharer) say(m protocol.Send) {
 // processors that this program shares with the core.
 func (s *sharer) attach(ctx context.Context, held []protocol.OriginHead) error {
 	began := time.Now()
-	s.say(protocol.Send{Place: protocol.ToCore, Name: s.core, Message: protocol.Attach{Request: 1, Node: s.name, Instance: s.name,
+	s.asked++
+	s.say(protocol.Send{Place: protocol.ToCore, Name: s.core, Message: protocol.Attach{Request: s.asked, Node: s.name, Instance: s.name,
 		Cluster: "causeway", Origin: s.feed.Origin, Quiet: protocol.MaxQuiet, Part: protocol.Part{N: 1}, Room: protocol.MaxMessageBytes,
 		Spaces: []protocol.SpaceHeads{{Space: s.feed.Space, Feeds: held}}}})
 	select {
