@@ -135,7 +135,8 @@ func (c *conversation) review(ctx context.Context) (d session.Document, a agenda
 	if err != nil {
 		return d, a, err
 	}
-	if a = agendaOf(d, messages, unsynced, time.Now().Add(-c.agent.MaxAge)); len(a.stale) > 0 {
+	a = agendaOf(d, messages, unsynced, time.Now().Add(-c.agent.MaxAge))
+	if len(a.stale) > 0 {
 		if err := c.writeMarks(ctx, a.stale, nil); err != nil {
 			return d, a, err
 		}

@@ -71,7 +71,8 @@ func (c *Client) Serve(ctx context.Context, space string, o ServeOptions, handle
 		ServeOptions: o, client: c, handle: handle, fail: fail,
 		workers: make(chan struct{}, o.Concurrency), room: make(chan struct{}, maxConversations),
 	}
-	if space = cmp.Or(space, c.Space); strings.HasSuffix(space, "*") {
+	space = cmp.Or(space, c.Space)
+	if strings.HasSuffix(space, "*") {
 		fail((&prefixAgent{serving: s, spaces: map[string]*servedSpace{}}).follow(ctx, space))
 	} else {
 		fail(s.newAgent(space).follow(ctx))

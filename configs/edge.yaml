@@ -69,9 +69,9 @@ settings: ""
 model_settings: ""
 
 # How long other spaces are carried after somebody used them here last. They are
-# fetched when a client first asks for them. 0s: they are refused; then a space
-# that you take out of the list above may keep a backlog.
-guest_idle: 10m
+# fetched when a client first asks for them, and deleted after this time. 0s: they are
+# refused; then a space that you take out of the list above may keep a backlog.
+guest_idle: 12h
 
 # How long the messages of a session that nobody uses are kept here. After that only
 # the core has their content, and it is fetched when somebody reads it. 0s keeps all.

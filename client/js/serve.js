@@ -70,6 +70,9 @@ class Serving {
 }
 
 class Agent {
+  client;
+  workers;
+  signal;
   listed = new Map(); // sessions that wait for a person, and when a question becomes overdue
   active = new Map(); // conversations, by session
   #serving;

@@ -33,7 +33,7 @@ func TestEraseCommand(t *testing.T) {
 		{[]string{"--label", "user=ann", "--space", "shop", "--dry-run"}, `^shop: this erases 1 session for good`},
 		{[]string{"--label", "user=ann", "--space", "shop", "--max-sessions", "0"}, `1 sessions, at most 0`},
 		{[]string{"--label", "user=ann", "--space", "shpo", "--dry-run"}, `has no space shpo; did you mean shop`},
-		{[]string{"--label", "user=ann", "--space", "shop"}, `^shop: request \S+, sessions erased: 1 \(local\)\n.*goes to all nodes.*\n$`},
+		{[]string{"--label", "user=ann", "--space", "shop"}, `^shop: request \S+, sessions erased: 1 \(local\)\nThese spaces still have the label: default, web\n.*goes to all nodes.*\n$`},
 		{[]string{"--label", "user=ann", "--all-spaces"}, `^default: .*: 1 .*\nshop: .*: 0 .*\nweb: .*: 1 .*\n.*\nNOT COVERED: .*ask a core node\nthe erasure does not cover all spaces$`},
 		{[]string{"bob", "--dry-run"}, `1 session for good \(bob\)`},
 		{[]string{"bob"}, "^erased bob"},

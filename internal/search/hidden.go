@@ -31,7 +31,8 @@ func (h *hiddenMatches) has(slot uint64) bool {
 	if !h.asked && h.space.Hiding != nil {
 		h.asked = true
 		var hiding session.Reader
-		if hiding, h.err = h.space.Hiding(h.id); hiding != nil {
+		hiding, h.err = h.space.Hiding(h.id)
+		if hiding != nil {
 			h.shown, h.err = listing.TranscriptOf(hiding, h.space.Source.Space, h.id)
 		}
 	}
