@@ -31,14 +31,11 @@ class AsyncSession:
 
     def __init__(self, client: AsyncTransport, calls: SessionCalls) -> None:
         self._client, self._calls = client, calls
+        self.space = calls.space
 
     @property
     def id(self) -> str:
         return self._calls.id
-
-    @property
-    def space(self) -> str:
-        return self._calls.space
 
     async def open(
         self,
